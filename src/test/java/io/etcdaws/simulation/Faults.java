@@ -103,7 +103,7 @@ final class Faults {
                     SUSPEND_REPLACEMENT,
                     FLAP_ETCD ->
                 new GroupFaults(world, step).apply(machine, machines.get((step.who() + 1) % machines.size()));
-            case CRASH_IN_TURN, RETIRE_WHILE_FULL, REPLACE_BEHIND_FIREWALL ->
+            case CRASH_IN_TURN, RETIRE_WHILE_FULL, REPLACE_BEHIND_FIREWALL, RETIRE_DEAD_BESIDE_CRASHES ->
                 new ReplacementFaults(world, step).apply(machine, machines.get((step.who() + 1) % machines.size()));
             case DETACH -> aws.detach(machine);
             case ISOLATE, CUT_ONE_WAY -> cut(step, machine);

@@ -49,6 +49,9 @@ public record Plan(long seed, int nodes, Version version, Set<Option> options, L
     /** Long enough for several snapshots, and to see that a disk is slow. */
     private static final long SPREAD_OF_JOBS = 120_000;
 
+    /** Long enough to see that the program waits although it could act. */
+    private static final long LONGER_THAN_A_WAIT = 300_000;
+
     private static final List<Version> VERSIONS = List.of(Version.values());
     private static final int MOST_STEPS = 5;
     private static final long EARLY = 15_000;
@@ -203,6 +206,15 @@ public record Plan(long seed, int nodes, Version version, Set<Option> options, L
                     new Step(random.nextLong(2 * EARLY, SPREAD), kind, random.nextInt(nodes), 1 + random.nextInt(40)));
             quietAt = SPREAD_OF_JOBS;
         }
+        if (random.nextInt(24) == 0) {
+            steps.add(new Step(
+                    random.nextLong(2 * EARLY, SPREAD),
+                    Step.Kind.RETIRE_DEAD_BESIDE_CRASHES,
+                    random.nextInt(nodes),
+                    1 + random.nextInt(40)));
+            quietAt = LONGER_THAN_A_WAIT;
+        }
+
         return new Plan(runSeed, nodes, version, options, steps, quietAt);
     }
 

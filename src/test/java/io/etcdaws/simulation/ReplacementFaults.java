@@ -32,6 +32,12 @@ final class ReplacementFaults {
                 world.aws.retire(machine);
                 crashInTurn(machine, next);
             }
+            case RETIRE_DEAD_BESIDE_CRASHES -> {
+                crash(next, 0);
+                crash(machine, world.plan.quietAt() - world.time.now());
+                world.aws.retire(machine);
+                crashAgain(next);
+            }
             case RETIRE_WHILE_FULL -> {
                 world.api.full(true);
                 atEnd(() -> world.api.full(false));
@@ -63,16 +69,29 @@ final class ReplacementFaults {
             world.time.after(BETWEEN_CRASHES, () -> crashInTurn(machine, other));
             return;
         }
+        crash(machine, DOWN);
+        world.time.after(
+                DOWN + BETWEEN_CRASHES + world.random.nextLong(BETWEEN_CRASHES), () -> crashInTurn(other, machine));
+    }
+
+    private void crashAgain(SimulatedInstance machine) {
+        world.time.after(DOWN * 2 + step.amount() * 500L, () -> {
+            if (world.time.now() < world.plan.quietAt()) {
+                crash(machine, 0);
+                crashAgain(machine);
+            }
+        });
+    }
+
+    private void crash(SimulatedInstance machine, long down) {
         SimulatedEtcd process = machine.etcd;
-        machine.etcdDisabledUntil = Math.max(machine.etcdDisabledUntil, world.time.now() + DOWN);
+        machine.etcdDisabledUntil = Math.max(machine.etcdDisabledUntil, world.time.now() + down);
         if (process != null) {
             world.note("world", "etcd crashes on " + machine.id);
             world.disturbed(process);
             world.etcd.kill(process);
-            world.time.after(DOWN, () -> world.startEtcd(machine));
+            world.time.after(down, () -> world.startEtcd(machine));
         }
-        world.time.after(
-                DOWN + BETWEEN_CRASHES + world.random.nextLong(BETWEEN_CRASHES), () -> crashInTurn(other, machine));
     }
 
     private void closePorts(SimulatedInstance machine) {

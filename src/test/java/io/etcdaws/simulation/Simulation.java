@@ -36,6 +36,7 @@ import io.etcdaws.simulation.checker.LostClusterComesBack;
 import io.etcdaws.simulation.checker.MomentsAreExact;
 import io.etcdaws.simulation.checker.NoEmptyClusterBesideBackup;
 import io.etcdaws.simulation.checker.NoStepHasCostTheQuorum;
+import io.etcdaws.simulation.checker.NoWaitHasCostTheQuorum;
 import io.etcdaws.simulation.checker.ProgressInvariants;
 import io.etcdaws.simulation.checker.RebuildInvariants;
 import io.etcdaws.simulation.checker.RecentChanges;
@@ -140,6 +141,7 @@ public final class Simulation implements EtcdModel.Watcher {
     public final Operator operator = new Operator(this);
     private final ServingClusterHasBackup backup = new ServingClusterHasBackup(this);
     private final NoStepHasCostTheQuorum steps = new NoStepHasCostTheQuorum(this);
+    private final NoWaitHasCostTheQuorum waits = new NoWaitHasCostTheQuorum(this);
     private final Faults faults = new Faults(this);
     private final List<Invariant> invariants = Stream.of(
                     new FormingInvariants(this).all(),
@@ -153,6 +155,7 @@ public final class Simulation implements EtcdModel.Watcher {
                     List.of(
                             new StallCostsNoMember(this),
                             steps,
+                            waits,
                             new UnreachableMemberStaysOut(this),
                             losses,
                             disputes,
@@ -276,6 +279,7 @@ public final class Simulation implements EtcdModel.Watcher {
         losses.look();
         backup.look();
         steps.look();
+        waits.look();
         if (plan.has(Option.RECOVERY)) {
             recoveries.look();
             comeback.look();

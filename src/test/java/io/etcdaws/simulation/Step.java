@@ -198,6 +198,8 @@ public record Step(long at, Kind kind, int who, int amount) {
          * the peer port if the amount is odd.
          */
         REPLACE_BEHIND_FIREWALL,
+        /** The instance retires, and its etcd is dead until all faults stop. The etcd on the next machine crashes again and again. */
+        RETIRE_DEAD_BESIDE_CRASHES,
         // The faults of the jobs.
 
         /** The store refuses all calls for twice that many seconds. */

@@ -10,7 +10,9 @@ import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.model.ActionResults;
 import io.etcdaws.model.ActionResults.LearnerRefusal;
 import io.etcdaws.model.LastSnapshotState.Attempt;
+import io.etcdaws.model.MemberRecord;
 import io.etcdaws.model.Observation;
+import io.etcdaws.model.OwnMemberFinder;
 import io.etcdaws.model.PromotionCheckResult;
 import io.etcdaws.model.aws.LocalNode;
 import io.etcdaws.model.aws.TerminationNotice;
@@ -84,7 +86,24 @@ record ReconcilerState(
         boolean inPool = last.filter(it -> it.decision().reason().rule() == Rule.ENTER_WARM_POOL)
                 .isPresent();
         boolean terminating = notice().filter(TerminationNotice::isCertain).isPresent();
-        return terminating && !inPool ? RoundPacing.shorter(pause, LifecycleHookKeeper.BETWEEN_HEARTBEATS) : pause;
+        if (!terminating || inPool) {
+            return pause;
+        }
+        return RoundPacing.shorter(
+                pause,
+                isOwnMemberDown() ? RoundPacing.WHILE_OWN_MEMBER_IS_DOWN : LifecycleHookKeeper.BETWEEN_HEARTBEATS);
+    }
+
+    private boolean isOwnMemberDown() {
+        return last.map(Decided::seen)
+                .flatMap(seen -> seen.clusters()
+                        .view()
+                        .flatMap(view -> OwnMemberFinder.in(view, seen))
+                        .map(seen::recordOf))
+                .filter(own -> own.standing() != MemberRecord.Standing.ABSENT)
+                .flatMap(MemberRecord::failures)
+                .filter(it -> it.badRounds() > 0)
+                .isPresent();
     }
 
     ReconcilerState identified(LocalNode node) {

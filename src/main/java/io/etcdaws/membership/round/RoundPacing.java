@@ -13,6 +13,9 @@ final class RoundPacing {
     /** No pause is longer than this while the backup waits for the first observation. */
     static final Duration UNTIL_BACKUP_BEGINS = Duration.ofSeconds(10);
 
+    /** A terminating node looks this often whether its member works at times. Such a vote can still save the quorum. */
+    static final Duration WHILE_OWN_MEMBER_IS_DOWN = Duration.ofSeconds(5);
+
     private static final Duration FIRST_AFTER_FAILURE = Duration.ofSeconds(2);
 
     private static final int INTERVALS_AFTER_FAILURES = 4;

@@ -183,8 +183,8 @@ public enum Excuse {
      */
     UNFORESEEN_FAILURE,
     /**
-     * A member was removed because its instance was stopped, parked or outside the group. Its etcd could have run again later, and would then have
-     * saved the quorum. Operators cannot prevent it.
+     * A member was removed because its instance was stopped, parked or outside the group, or was terminating while etcd stayed down for minutes. Its
+     * etcd could have run again later, and would then have saved the quorum. Operators cannot prevent it.
      */
     UNFORESEEN_RETURN,
     /**

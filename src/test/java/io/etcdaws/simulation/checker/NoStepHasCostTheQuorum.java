@@ -36,7 +36,7 @@ import java.util.stream.Collectors;
  */
 public final class NoStepHasCostTheQuorum extends Invariant {
     /** In milliseconds: for how long a failure warns of the next one. */
-    private static final long WARNS_FOR = 3 * Program.REMOVE_AFTER.toMillis();
+    static final long WARNS_FOR = 3 * Program.REMOVE_AFTER.toMillis();
 
     /** A step, and what no rule could have known when it was made. */
     private record Made(InFlight flight, MemberId member, SimulatedInstance machine, Optional<Excuse> excuse) {}
@@ -53,6 +53,8 @@ public final class NoStepHasCostTheQuorum extends Invariant {
     private final Set<SimulatedEtcd> running = new LinkedHashSet<>();
 
     private final List<Failure> crashes = new ArrayList<>();
+
+    private final Map<MemberId, Long> servedAt = new HashMap<>();
 
     /** When a program last saw each started member fail. A stall between two rounds leaves no trace. */
     private final Map<Map.Entry<Program, MemberId>, Long> seenFailing = new HashMap<>();
@@ -109,21 +111,22 @@ public final class NoStepHasCostTheQuorum extends Invariant {
         world.aws.machines().stream()
                 .filter(machine -> !machine.state.terminal() && !machine.holdsCopy())
                 .filter(machine -> machine.hasData(data -> data.self.equals(voter.id()) && canVote(data)))
-                .forEach(machine -> removals.add(
-                        new Made(flight, voter.id(), machine, excuseOfRemoval(entry.state(), flight, machine))));
+                .forEach(machine -> removals.add(new Made(
+                        flight, voter.id(), machine, excuseOfRemoval(entry.state(), flight, voter.id(), machine))));
     }
 
     private static boolean canVote(DataDisk data) {
         return !data.damaged && !data.hasLostEntries() && !data.isRolledBack();
     }
 
-    private Optional<Excuse> excuseOfRemoval(ClusterState after, InFlight flight, SimulatedInstance machine) {
+    private Optional<Excuse> excuseOfRemoval(
+            ClusterState after, InFlight flight, MemberId voter, SimulatedInstance machine) {
         boolean held = world.plan.has(Option.HOOKS)
                 && !machine.interrupted
                 && !machine.lifecycle.equals("Terminating:Retained");
         return Excuse.UNFORESEEN_FAILURE
-                .when(after.hasQuorumOf(voter -> !hasWarned(voter.id(), flight)))
-                .or(() -> Excuse.UNFORESEEN_RETURN.when(machine != flight.machine()))
+                .when(after.hasQuorumOf(other -> !hasWarned(other.id(), flight)))
+                .or(() -> Excuse.UNFORESEEN_RETURN.when(machine != flight.machine() || wasNeverThere(voter, flight)))
                 .or(() -> Excuse.INSTANCE_NOT_HELD.when(machine.notice().isPresent() && !held))
                 .or(() -> Excuse.LOST_PROBE.when(flight.program().missedSince(flight.observedSince())))
                 .or(() -> Excuse.WRONG_AWS_ANSWER.when(!world.calls.awsIsAccurate()));
@@ -148,6 +151,11 @@ public final class NoStepHasCostTheQuorum extends Invariant {
                                 : Excuse.UNFORESEEN_FAILURE.when(!hasWarned(voter.id(), flight)))));
     }
 
+    /** Whether a member has not served for as long as a failure warns. {@link NoWaitHasCostTheQuorum} forbids waiting for it. */
+    private boolean wasNeverThere(MemberId member, InFlight flight) {
+        return servedAt.getOrDefault(member, VirtualTime.NEVER) < flight.sentAt() - WARNS_FOR + MAX_AGE;
+    }
+
     /** Whether a member had failed in a way that the sender of a change could know. */
     private boolean hasWarned(MemberId member, InFlight flight) {
         long since = flight.sentAt() - WARNS_FOR + MAX_AGE;
@@ -163,20 +171,25 @@ public final class NoStepHasCostTheQuorum extends Invariant {
             if (process.machine.etcd != process) {
                 running.remove(process);
                 crashes.add(new Failure(process.self(), world.time.now()));
+            } else if (world.etcd.healthy(process)) {
+                servedAt.put(process.self(), world.time.now());
             }
         }
         ClusterState state = latest.orElse(null);
-        if (state == null || (removals.isEmpty() && vote.isEmpty()) || hasQuorum(state.voters(), Optional.empty())) {
+        if (state == null
+                || (removals.isEmpty() && vote.isEmpty())
+                || hasQuorum(world, state.voters(), Optional.empty())) {
             return;
         }
         for (Made removal : removals) {
             if (state.voters().size() < world.aws.desired
                     && wouldRun(removal.machine())
-                    && hasQuorum(state.voters(), Optional.of(removal.machine()))) {
+                    && hasQuorum(world, state.voters(), Optional.of(removal.machine()))) {
                 blame(removal, "removed a voter that would have saved it");
             }
         }
         vote.filter(given -> hasQuorum(
+                        world,
                         state.voters().stream()
                                 .filter(it -> !it.id().equals(given.member()))
                                 .toList(),
@@ -200,7 +213,7 @@ public final class NoStepHasCostTheQuorum extends Invariant {
     }
 
     /** Whether one of these voters reaches a quorum, optionally with one more voter on that machine. */
-    private boolean hasQuorum(List<Member> voters, Optional<SimulatedInstance> another) {
+    static boolean hasQuorum(Simulation world, List<Member> voters, Optional<SimulatedInstance> another) {
         int quorum = ClusterView.quorumOf(voters.size() + (another.isPresent() ? 1 : 0));
         return voters.stream()
                 .flatMap(voter -> world.etcd.processesOf(voter.id()))

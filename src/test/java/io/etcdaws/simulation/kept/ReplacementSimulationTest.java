@@ -31,6 +31,19 @@ final class ReplacementSimulationTest {
     }
 
     @Test
+    void aDeadVoterLeavesAlthoughAnotherKeepsCrashing() {
+        KeptSchedule.of(2, 3, EtcdModel.Version.V3_5, 300_000, Plan.Option.HOOKS)
+                .at(40_000, Kind.RETIRE_DEAD_BESIDE_CRASHES, 1, 30)
+                .assertAlwaysReaches(
+                        3,
+                        "the next failure would cost the quorum",
+                        "sends: remove i-00000002",
+                        "sends: promote",
+                        "etcd crashes on i-00000003",
+                        "all faults stop");
+    }
+
+    @Test
     void aVoterLeavesWhileTheDatabaseIsFull() {
         with(Kind.RETIRE_WHILE_FULL, 40)
                 .assertAlwaysReaches(

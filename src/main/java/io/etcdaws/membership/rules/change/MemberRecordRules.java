@@ -47,6 +47,9 @@ public record MemberRecordRules(
     /** A failure must also last for this many rounds. Time alone is not enough, because this machine may have stalled and made no rounds. */
     private static final int FEWEST_ROUNDS = 3;
 
+    /** A member is absent only after this many rounds, because a few of them could all miss the times when it works. */
+    private static final int FEWEST_ROUNDS_OF_ABSENCE = 12;
+
     /** Two failures are not enough, because they may have one cause, such as a short overload. */
     private static final int FEWEST_FAILURES = 3;
 
@@ -109,7 +112,9 @@ public record MemberRecordRules(
         if (it != null && it.badRounds() > 0) {
             boolean lasts = it.badRounds() >= FEWEST_ROUNDS && hasPassed(removeAfter, it.changedAt(), now);
             if (lasts || (it.count() >= FEWEST_FAILURES && hasPassed(removeAfter, it.since(), now))) {
-                return lasts && hasPassed(stableAfter, it.changedAt(), now) ? Standing.ABSENT : Standing.FAILING;
+                boolean absent =
+                        it.badRounds() >= FEWEST_ROUNDS_OF_ABSENCE && hasPassed(stableAfter, it.changedAt(), now);
+                return absent ? Standing.ABSENT : Standing.FAILING;
             }
         }
         return unread || !hasPassed(stableAfter, failedAt, now) ? Standing.UNSTABLE : Standing.STABLE;

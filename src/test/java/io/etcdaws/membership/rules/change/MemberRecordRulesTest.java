@@ -71,10 +71,6 @@ class MemberRecordRulesTest {
             0 voter silent; 30 voter silent; 60 outage holds-data; 90 voter silent   | UNSTABLE
             0 voter silent; 20 voter; 30 voter silent; 50 outage no-quorum; 60 voter silent | UNSTABLE
             0 voter silent; 30 voter silent; 60 outage silent; 90 voter silent       | FAILING
-            # A member is absent after three minutes without one good round.
-            0 voter silent; 30 outage silent; 90 voter silent; 179 voter silent      | FAILING
-            0 voter silent; 30 outage silent; 90 voter silent; 180 voter silent      | ABSENT
-            0 voter silent; 30 voter; 60 voter silent; 90 voter silent; 200 voter silent | FAILING
             # A member is stable after three minutes without a failure.
             0 voter silent; 20 voter; 179 voter                                      | UNSTABLE
             0 voter silent; 20 voter; 180 voter                                      | STABLE
@@ -87,6 +83,20 @@ class MemberRecordRulesTest {
             record = words[1].startsWith("outage")
                     ? round(second, "a voter no-quorum", "b voter silent", words[1].replace("outage", "c voter"))
                     : round(second, "a leader", "b voter", "c " + words[1]);
+        }
+
+        assertEquals(expected, record.standing());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"5, 175, -1, FAILING", "5, 180, -1, ABSENT", "30, 300, -1, FAILING", "5, 180, 20, FAILING"})
+    void aMemberIsAbsentAfterThreeMinutesOfManyRoundsWithoutAGoodOne(
+            int pause, int last, int goodAt, Standing expected) {
+        MemberRecord record = MemberRecord.NONE;
+        for (int second = 0; second <= last; second += pause) {
+            record = second % 35 == 30
+                    ? round(second, "a voter no-quorum", "b voter not-serving", "c voter not-serving")
+                    : round(second, "a leader", "b voter", second == goodAt ? "c voter" : "c voter not-serving");
         }
 
         assertEquals(expected, record.standing());
