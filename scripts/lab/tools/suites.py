@@ -114,6 +114,7 @@ ALL = [
     java("rollback", "membership"),
     java("compare", "membership backup"),
     java("dispute", "membership"),
+    java("once-alone", "membership"),
     java("periodic", "membership"),
     java("hindsight", "membership"),
     java("crashing-learner", "membership"),

@@ -92,10 +92,12 @@ final class MachineLocalFiles implements LocalFiles {
         try {
             Credentials current = credentials.load();
             renewed.accept(current);
-            Contents files = found(current.expiries().stream()
-                    .min(Comparator.comparing(Credentials.Expiry::notAfter))
-                    .flatMap(first ->
-                            ConditionDetector.ofCertificates(first.file(), first.notAfter(), Threads.wallClock())));
+            Contents files = found(
+                    false,
+                    current.expiries().stream()
+                            .min(Comparator.comparing(Credentials.Expiry::notAfter))
+                            .flatMap(first -> ConditionDetector.ofCertificates(
+                                    first.file(), first.notAfter(), Threads.wallClock())));
             return settings.policy().role() == DecisionPolicy.Role.PROXY
                     ? files
                     : files.with(configFile.find(files.dataDirectory(), files.peersFile()));
@@ -107,10 +109,10 @@ final class MachineLocalFiles implements LocalFiles {
 
     @Override
     public Contents inspect() {
-        return found(Optional.empty());
+        return found(examiner.etcdRuns(), Optional.empty());
     }
 
-    private Contents found(Optional<Condition> expiring) {
+    private Contents found(boolean etcdRuns, Optional<Condition> expiring) {
         EtcdData.Inspection inspection = data.inspect();
         if (!inspection.warning().equals(warned)) {
             inspection.warning().ifPresent(log::warn);
@@ -124,6 +126,7 @@ final class MachineLocalFiles implements LocalFiles {
                         .isPresent(),
                 machine(),
                 lock.startedShortlyBefore(Threads.wallClock()),
+                etcdRuns,
                 expiring,
                 nextStart.read().withNote(forcedStart.read()),
                 placements.read(),

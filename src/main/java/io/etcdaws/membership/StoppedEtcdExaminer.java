@@ -209,7 +209,7 @@ public final class StoppedEtcdExaminer {
         return new EtcdStartLock(peersFile).startedShortlyBefore(Threads.wallClock());
     }
 
-    private boolean etcdRuns() {
+    boolean etcdRuns() {
         try {
             return data.isInUse();
         } catch (IOException e) {

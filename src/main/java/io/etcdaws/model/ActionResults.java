@@ -14,14 +14,16 @@ import java.util.stream.Collectors;
  * @param settled says whether this process has put the peers file in place
  * @param tagRefusal says why AWS did not accept the tag the last time, if trying again at once would not help
  * @param learnerRefusal is present if etcd had no room for this node as a learner, and this node has changed nothing since
+ * @param skipsLeftovers says whether one-shot mode has given up the changes that it can do without
  */
 public record ActionResults(
         boolean settled,
         Optional<TagRefusal> tagRefusal,
         Optional<LearnerRefusal> learnerRefusal,
-        PromotionCheckResult promotionCheck) {
+        PromotionCheckResult promotionCheck,
+        boolean skipsLeftovers) {
     public static final ActionResults NONE =
-            new ActionResults(false, Optional.empty(), Optional.empty(), PromotionCheckResult.NONE);
+            new ActionResults(false, Optional.empty(), Optional.empty(), PromotionCheckResult.NONE, false);
 
     public record TagRefusal(String why, MonotonicTime at) {
         /** The tag is tried again after this time, because a permission may be granted at any time. */
@@ -49,18 +51,22 @@ public record ActionResults(
     }
 
     public ActionResults afterSettling() {
-        return new ActionResults(true, tagRefusal, learnerRefusal, promotionCheck);
+        return new ActionResults(true, tagRefusal, learnerRefusal, promotionCheck, skipsLeftovers);
     }
 
     public ActionResults withTagRefusal(Optional<TagRefusal> refusal) {
-        return new ActionResults(settled, refusal, learnerRefusal, promotionCheck);
+        return new ActionResults(settled, refusal, learnerRefusal, promotionCheck, skipsLeftovers);
     }
 
     public ActionResults withLearnerRefusal(Optional<LearnerRefusal> refusal) {
-        return new ActionResults(settled, tagRefusal, refusal, promotionCheck);
+        return new ActionResults(settled, tagRefusal, refusal, promotionCheck, skipsLeftovers);
     }
 
     public ActionResults with(PromotionCheckResult check) {
-        return new ActionResults(settled, tagRefusal, learnerRefusal, check);
+        return new ActionResults(settled, tagRefusal, learnerRefusal, check, skipsLeftovers);
+    }
+
+    public ActionResults withoutLeftovers() {
+        return new ActionResults(settled, tagRefusal, learnerRefusal, promotionCheck, true);
     }
 }

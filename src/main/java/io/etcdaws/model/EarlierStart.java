@@ -11,9 +11,11 @@ import java.util.Set;
  * @param peersFile the cluster that the peers file describes
  * @param ownHosts the addresses in this node's peer URLs that a network interface of this machine has
  * @param failed whether etcd has exited soon after that start
+ * @param runs whether etcd is known to be running still
  */
-public record EarlierStart(Optional<InitialCluster> peersFile, Set<HostAddress> ownHosts, boolean failed) {
-    public static final EarlierStart NONE = new EarlierStart(Optional.empty(), Set.of(), false);
+public record EarlierStart(
+        Optional<InitialCluster> peersFile, Set<HostAddress> ownHosts, boolean failed, boolean runs) {
+    public static final EarlierStart NONE = new EarlierStart(Optional.empty(), Set.of(), false, false);
 
     public boolean listsOthers() {
         return peersFile.filter(InitialCluster::listsOthers).isPresent();

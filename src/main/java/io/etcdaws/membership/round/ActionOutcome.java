@@ -23,6 +23,8 @@ sealed interface ActionOutcome {
         REFUSED,
         /** etcd has as many learners as it accepts. */
         NO_ROOM_FOR_LEARNER,
+        /** A change has failed that one-shot mode can do without. */
+        SKIPPED,
         /** AWS has answered a call to the group. */
         GROUP_CALLED,
         /** The action has failed, and an early retry would not help. */

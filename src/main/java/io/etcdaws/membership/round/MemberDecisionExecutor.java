@@ -7,6 +7,7 @@ import io.etcdaws.membership.report.MembershipAuditRecord;
 import io.etcdaws.membership.round.ActionOutcome.Ending;
 import io.etcdaws.membership.round.ports.Actuators;
 import io.etcdaws.membership.round.ports.ReconcilerPorts;
+import io.etcdaws.membership.rules.change.LeftoverChangeRules;
 import io.etcdaws.membership.rules.decision.Decision.ChangeMembership;
 import io.etcdaws.membership.rules.decision.Decision.TransferLeadership;
 import io.etcdaws.membership.rules.decision.Rule;
@@ -119,7 +120,9 @@ final class MemberDecisionExecutor extends AbstractBehavior<MemberDecisionExecut
 
     private Behavior<Command> onFileChecked(Change change, PeersFileWriter.Result result) {
         if (result.status() == PeersFileWriter.Status.FAILED) {
-            return reply(change.replyTo(), ActionOutcome.failed(ExitCode.PEERS_FILE, result.message()));
+            return isOptional(change)
+                    ? skip(change, result.message())
+                    : reply(change.replyTo(), ActionOutcome.failed(ExitCode.PEERS_FILE, result.message()));
         }
         return change.decision().reason().rule() == Rule.REBUILD_MEMBER ? recordRebuild(change) : apply(change);
     }
@@ -156,7 +159,22 @@ final class MemberDecisionExecutor extends AbstractBehavior<MemberDecisionExecut
 
     private Behavior<Command> onChangeEnded(ChangeEnded ended) {
         audit(ended.change(), ended.outcome());
-        return reply(ended.change().replyTo(), outcomeOf(ended.outcome()));
+        boolean failed = switch (ended.outcome().kind()) {
+            case CHANGED, OVERTAKEN -> false;
+            case REFUSED, UNCERTAIN, LOCKED -> true;
+        };
+        return failed && isOptional(ended.change())
+                ? skip(ended.change(), ended.outcome().detail())
+                : reply(ended.change().replyTo(), outcomeOf(ended.outcome()));
+    }
+
+    private boolean isOptional(Change change) {
+        return LeftoverChangeRules.isOptional(change.decision(), change.seen(), ports.policy());
+    }
+
+    private Behavior<Command> skip(Change change, String why) {
+        log.warn("cannot {}: {}; leaving that to a later run", change.decision().change(), why);
+        return reply(change.replyTo(), ActionOutcome.goOn(Ending.SKIPPED, why));
     }
 
     private Behavior<Command> onTransfer(Transfer transfer) {

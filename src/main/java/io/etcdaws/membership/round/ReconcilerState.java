@@ -135,7 +135,8 @@ record ReconcilerState(
                         round.urgent(),
                         round.finishing()))
                 .with(last.map(it -> lifecycleAfter(it.decision(), ending, now)).orElse(lifecycle));
-        ActionResults results = actions.withLearnerRefusal(learnerRefusalAfter(ending));
+        ActionResults results = (ending == Ending.SKIPPED ? actions.withoutLeftovers() : actions)
+                .withLearnerRefusal(learnerRefusalAfter(ending));
         return ended.with(ending.settles() ? results.afterSettling() : results);
     }
 

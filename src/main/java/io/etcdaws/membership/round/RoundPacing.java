@@ -48,7 +48,7 @@ final class RoundPacing {
     Duration after(ActionOutcome.Ending ending, boolean settled, MonotonicTime now) {
         return switch (ending) {
             case PROGRESS -> afterProgress();
-            case DATA_SET_ASIDE -> Duration.ZERO;
+            case DATA_SET_ASIDE, SKIPPED -> Duration.ZERO;
             case START_PENDING -> waiting.next();
             case WAITING -> whileWaiting(settled, now);
             case CONFLICT -> settled ? refusals.next() : waiting.next();

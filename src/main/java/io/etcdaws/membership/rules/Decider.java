@@ -3,6 +3,7 @@ package io.etcdaws.membership.rules;
 import io.etcdaws.membership.rules.advice.ClientPortFailures;
 import io.etcdaws.membership.rules.advice.MissingQuorumAdvice;
 import io.etcdaws.membership.rules.change.DeadMemberRemovalRules;
+import io.etcdaws.membership.rules.change.LeftoverChangeRules;
 import io.etcdaws.membership.rules.change.PauseRules;
 import io.etcdaws.membership.rules.data.SetAsideDataRules;
 import io.etcdaws.membership.rules.decision.Decision;
@@ -105,7 +106,10 @@ public final class Decider {
                 listed.filter(it -> it.hasQuorum && observation.dataDirectory().isEmpty())
                         .map(it -> replaceLostDisk(it.own, it.view));
             case CONTINUE_AS_MEMBER ->
-                listed.filter(it -> it.hasQuorum && periodic.isEmpty()).map(it -> continueAsMember(it.own, it.view));
+                listed.filter(it -> it.hasQuorum && periodic.isEmpty())
+                        .map(it -> new LeftoverChangeRules(it.view, observation, policy)
+                                .decide()
+                                .orElseGet(() -> continueAsMember(it.own, it.view)));
             case FORM_NEW_CLUSTER ->
                 found.kind() == FoundClusters.Kind.NOTHING
                         ? Optional.of(FormClusterRules.decide(observation, policy))

@@ -5,6 +5,7 @@ import io.etcdaws.membership.rules.advice.NodeFaultAdvice;
 import io.etcdaws.membership.rules.change.DeadMemberRemovalRules;
 import io.etcdaws.membership.rules.change.DeadMemberRemovalRules.Verdict;
 import io.etcdaws.membership.rules.change.LearnerRules;
+import io.etcdaws.membership.rules.change.LeftoverChangeRules;
 import io.etcdaws.membership.rules.change.QuorumRules;
 import io.etcdaws.membership.rules.change.UnusablePeerUrl;
 import io.etcdaws.membership.rules.decision.Decision;
@@ -57,6 +58,7 @@ record JoinClusterRules(ClusterView view, Observation observation, DecisionPolic
         return joinClusterRules
                 .checkAdmission()
                 .or(joinClusterRules::removeDeadMember)
+                .or(new LeftoverChangeRules(view, observation, policy)::promoteReadyLearner)
                 .or(joinClusterRules::waitForOtherJoins)
                 .or(joinClusterRules::waitForUsablePeerUrl)
                 .orElseGet(joinClusterRules::add);

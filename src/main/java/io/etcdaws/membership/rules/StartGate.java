@@ -52,8 +52,12 @@ public record StartGate(StartFacts facts, DecisionPolicy policy) {
         };
     }
 
-    /** A round may rebuild the member, or keep etcd stopped in a shutdown. */
+    /** A round may rebuild the member, or keep etcd stopped in a shutdown. If etcd already runs, no start waits for the round, which finishes the changes that are left. */
     private StartVerdict guardEarlierRules() {
+        if (facts.earlier().runs() && policy.periodic().isEmpty()) {
+            return Need.PEERS_IF_POSSIBLE.unlessTried(
+                    facts, "etcd already runs, so there is time to check the members");
+        }
         if (facts.earlier().failed()) {
             return Need.PEERS_IF_POSSIBLE.unlessTried(facts, "the last start of etcd may have failed");
         }

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 @Tag("hindsight")
 class CrashesInTurnIT extends WholeProgramTest {
     private static final Duration DOWN = Duration.ofSeconds(5);
+    private static final Duration BETWEEN_CRASHES = Duration.ofSeconds(9);
     private static final int TURNS = 5;
 
     @Test
@@ -42,6 +43,37 @@ class CrashesInTurnIT extends WholeProgramTest {
         live.awaitLeft(old);
         live.terminate(old);
         live.verify();
+    }
+
+    @Test
+    void aTerminatingVoterThatIsDeadForGoodLeavesBesideOneThatKeepsCrashing() throws InterruptedException {
+        LiveGroup live = live(groupOf(3), node -> node.with("ETCD_AWS_MEMBERSHIP_REMOVE_AFTER", "8s"))
+                .formed();
+        live.withoutInvariants();
+        live.enableHooks();
+        LabNode steady = live.leader();
+        List<LabNode> failing =
+                live.running().stream().filter(node -> node != steady).toList();
+        LabNode dead = failing.get(0);
+        LabNode crashing = failing.get(1);
+        failing.forEach(node -> node.machine().etcd().disable());
+        dead.killEtcd();
+        live.retire(dead);
+        LabNode successor = live.join();
+
+        // Each crash comes well within the 24 s for which the one before counts.
+        for (int crashes = 0; !live.isReleased(dead); crashes++) {
+            assertTrue(crashes < 8, "the dead voter still blocks its successor");
+            crashing.killEtcd();
+            crashing.startEtcd();
+            LabGroup.awaitHealthy(List.of(crashing));
+            Thread.sleep(BETWEEN_CRASHES.toMillis());
+        }
+
+        assertTrue(ProgramLogs.messages(dead).anyMatch(it -> it.contains("the next failure would cost the quorum")));
+        live.terminate(dead);
+        LabGroup.awaitMembers(List.of(steady, crashing, successor));
+        crash(crashing, steady);
     }
 
     private static void crash(LabNode node, LabNode steady) {

@@ -70,7 +70,8 @@ final class FakeFiles implements LocalFiles {
         }
         boolean fits =
                 peersFile.filter(text -> PeersFileParser.fits(text, settings)).isPresent();
-        return new Contents(data, peersFile, fits, machine, etcdEndedEarly, expiring, nextStart, placements, ownHosts);
+        return new Contents(
+                data, peersFile, fits, machine, etcdEndedEarly, false, expiring, nextStart, placements, ownHosts);
     }
 
     @Override

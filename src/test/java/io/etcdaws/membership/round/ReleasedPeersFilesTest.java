@@ -175,6 +175,7 @@ class ReleasedPeersFilesTest {
                 fits,
                 Optional.empty(),
                 false,
+                false,
                 Optional.empty(),
                 NextEtcdStart.UNKNOWN,
                 CustomNamePlacements.NONE,

@@ -445,7 +445,8 @@ public final class Scene {
                         settled,
                         tagRefusal,
                         learnerRefusal,
-                        new PromotionCheckResult(compared, disputed, undecided, M0)));
+                        new PromotionCheckResult(compared, disputed, undecided, M0),
+                        false));
     }
 
     /** By default, a member's instance in the group has been seen there for an hour. */

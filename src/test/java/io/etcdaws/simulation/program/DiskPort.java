@@ -88,6 +88,7 @@ record DiskPort(Simulation world, Program program) implements PeersFile, LocalFi
                 fits,
                 hardware,
                 justStarted(),
+                machine.etcd != null,
                 Optional.empty(),
                 nextStart(machine)
                         .with(world.handWork.configFileOf(machine))

@@ -34,6 +34,7 @@ public interface LocalFiles {
      * @param fitsSettings whether the present settings would give the same content, see {@link PeersFileParser#fits}
      * @param machine the instance id that the hardware reports, if it does
      * @param etcdEndedEarly whether etcd exited soon after its last start
+     * @param etcdRuns whether etcd uses the data now. Only {@link #inspect} looks
      * @param expiring says if a certificate expires soon
      * @param nextStart only {@link #read} looks for an {@link EtcdConfigFile}
      * @param ownHosts the addresses in this node's peer URLs that a network interface of this machine has
@@ -44,6 +45,7 @@ public interface LocalFiles {
             boolean fitsSettings,
             Optional<InstanceId> machine,
             boolean etcdEndedEarly,
+            boolean etcdRuns,
             Optional<Condition> expiring,
             NextEtcdStart nextStart,
             CustomNamePlacements placements,
@@ -58,7 +60,16 @@ public interface LocalFiles {
 
         private Contents with(DataDirectory data) {
             return new Contents(
-                    data, peersFile, fitsSettings, machine, etcdEndedEarly, expiring, nextStart, placements, ownHosts);
+                    data,
+                    peersFile,
+                    fitsSettings,
+                    machine,
+                    etcdEndedEarly,
+                    etcdRuns,
+                    expiring,
+                    nextStart,
+                    placements,
+                    ownHosts);
         }
 
         public Contents with(Optional<EtcdConfigFile> found) {
@@ -68,6 +79,7 @@ public interface LocalFiles {
                     fitsSettings,
                     machine,
                     etcdEndedEarly,
+                    etcdRuns,
                     expiring,
                     nextStart.with(found),
                     placements,
@@ -75,7 +87,7 @@ public interface LocalFiles {
         }
 
         public ObservedFiles observed(PeersFileState state) {
-            EarlierStart earlier = new EarlierStart(storedCluster(), ownHosts, etcdEndedEarly);
+            EarlierStart earlier = new EarlierStart(storedCluster(), ownHosts, etcdEndedEarly, etcdRuns);
             return new ObservedFiles(dataDirectory, state, earlier, nextStart, LocalEtcdEvidence.NONE);
         }
 

@@ -69,7 +69,6 @@ final class Invariants {
             Rule.CONFIRM_GROUP_LOSS,
             Rule.TAG_GROUP,
             Rule.COMPLETE_LAUNCH,
-            Rule.PROMOTE_LEARNER,
             Rule.REMOVE_STUCK_LEARNER,
             Rule.CORRECT_PEER_URL,
             Rule.REPLACE_ROOT_VOLUME,
