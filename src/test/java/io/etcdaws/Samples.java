@@ -218,6 +218,12 @@ public final class Samples {
         return new ObservedHistory(stability, records, empty(), empty(), NO_WAITS);
     }
 
+    public static Map<MemberId, InstanceSighting> sightings(Observation seen) {
+        Map<MemberId, InstanceSighting> all = new HashMap<>();
+        seen.history().members().forEach((id, record) -> record.sighting().ifPresent(it -> all.put(id, it)));
+        return all;
+    }
+
     /** A record with only the parts that the rules read. */
     public static MemberRecord record(
             Standing standing,

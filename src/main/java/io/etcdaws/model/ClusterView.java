@@ -151,11 +151,6 @@ public record ClusterView(
                 .anyMatch(member -> healthy(member) && databaseOf(member).corrupt());
     }
 
-    /** Whether the other voters that are healthy and up to date are a quorum of all voters. */
-    public boolean hasUpToDateQuorumWithout(MemberId member) {
-        return marginWhileAway(member, this::hasCaughtUp) >= 0;
-    }
-
     /** Returns how many of the voters that count may fail without costing the quorum. The margin is negative if they are no quorum. */
     public int margin(Predicate<Member> counts) {
         return marginOf(voters().stream().filter(counts), voters().size());

@@ -1,10 +1,8 @@
 package io.etcdaws.model;
 
-import io.etcdaws.model.aws.InstanceSighting;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.model.tag.OperatorPause;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
@@ -27,12 +25,5 @@ public record ObservedHistory(
 
     public MemberRecord recordOf(MemberId member) {
         return members.getOrDefault(member, MemberRecord.NONE);
-    }
-
-    /** Returns what EC2 says about the instance of each member. */
-    public Map<MemberId, InstanceSighting> sightings() {
-        Map<MemberId, InstanceSighting> all = new HashMap<>();
-        members.forEach((id, record) -> record.sighting().ifPresent(it -> all.put(id, it)));
-        return all;
     }
 }

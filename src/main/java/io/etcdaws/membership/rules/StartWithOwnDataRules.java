@@ -29,7 +29,7 @@ import io.etcdaws.model.PeersFileState;
 import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.aws.InstanceId;
-import io.etcdaws.model.aws.InstanceState;
+import io.etcdaws.model.aws.InstanceSighting;
 import io.etcdaws.model.aws.LocalNode;
 import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.InitialCluster;
@@ -154,8 +154,11 @@ public final class StartWithOwnDataRules {
      * moved here, and be needed.
      */
     private static Optional<Member> listed(DataDirectory.Identity own, Observation observation) {
-        boolean gone = Optional.ofNullable(observation.history().sightings().get(own.member()))
-                .filter(sighting -> sighting.state().terminal() || sighting.state() == InstanceState.NOT_FOUND)
+        boolean gone = observation
+                .history()
+                .recordOf(own.member())
+                .sighting()
+                .filter(InstanceSighting::isGone)
                 .isPresent();
         Optional<ObservedCluster> seen = ObservedCluster.in(observation)
                 .filter(it -> own.cluster().equals(it.view().id()));

@@ -35,7 +35,8 @@ record AlarmMetricsReader(Path etcdSettings, Path peersFile) {
                 .orElse(MetricsUrl.DEFAULT);
         var ready = JdkHttpCaller.fetch(management + "/health/ready");
         var ofEtcdAws = JdkHttpCaller.fetch(management + "/metrics");
-        var ofEtcd = JdkHttpCaller.fetch(etcd + "/metrics");
+        // etcd never drops the series of a removed member.
+        var ofEtcd = JdkHttpCaller.fetchLines(etcd + "/metrics", line -> !line.startsWith("etcd_network_"));
         Map<String, Long> metrics = new LinkedHashMap<>(AlarmMetrics.of(
                 ready.join().isPresent(),
                 ofEtcdAws.join().orElse(""),

@@ -2,8 +2,10 @@ package io.etcdaws.platform.http;
 
 import io.etcdaws.platform.files.SizeLimitedReader;
 import io.etcdaws.platform.os.Threads;
+import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InputStreamReader;
 import java.net.HttpURLConnection;
 import java.net.Proxy;
 import java.net.URI;
@@ -13,6 +15,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLContext;
 
@@ -25,11 +28,24 @@ public final class JdkHttpCaller {
     /** The certificate is the one that the server has presented. */
     public record Answer(int status, String body, Optional<X509Certificate> certificate) {}
 
+    private interface BodyReader {
+        String read(InputStream body) throws IOException;
+    }
+
     private JdkHttpCaller() {}
 
     /** Starts to read a page. The result is empty after any failure. */
     public static CompletableFuture<Optional<String>> fetch(String url) {
-        return Threads.start("page", () -> send(url, Optional.empty(), Optional.empty(), Optional.empty()))
+        return fetch(url, JdkHttpCaller::readAll);
+    }
+
+    /** Starts to read some lines of a page. The other lines do not count for the limit on its size. */
+    public static CompletableFuture<Optional<String>> fetchLines(String url, Predicate<String> needed) {
+        return fetch(url, body -> readLines(body, needed));
+    }
+
+    private static CompletableFuture<Optional<String>> fetch(String url, BodyReader reader) {
+        return Threads.start("page", () -> send(url, Optional.empty(), Optional.empty(), Optional.empty(), reader))
                 .result()
                 .orTimeout(TIME_FOR_PAGE.toMillis(), TimeUnit.MILLISECONDS)
                 .handle((answer, failure) -> Optional.ofNullable(answer)
@@ -39,6 +55,12 @@ public final class JdkHttpCaller {
 
     /** Sends a POST if there is a body, and otherwise a GET. */
     public static Answer send(String url, Optional<SSLContext> tls, Optional<String> body, Optional<String> token)
+            throws IOException {
+        return send(url, tls, body, token, JdkHttpCaller::readAll);
+    }
+
+    private static Answer send(
+            String url, Optional<SSLContext> tls, Optional<String> body, Optional<String> token, BodyReader reader)
             throws IOException {
         if (!(URI.create(url).toURL().openConnection(Proxy.NO_PROXY) instanceof HttpURLConnection connection)) {
             throw new IOException(url + " is not an HTTP URL");
@@ -58,13 +80,13 @@ public final class JdkHttpCaller {
             if (body.isPresent()) {
                 connection.getOutputStream().write(body.get().getBytes(StandardCharsets.UTF_8));
             }
-            return read(connection);
+            return read(connection, reader);
         } finally {
             connection.disconnect();
         }
     }
 
-    private static Answer read(HttpURLConnection connection) throws IOException {
+    private static Answer read(HttpURLConnection connection, BodyReader reader) throws IOException {
         Optional<X509Certificate> presented = connection instanceof HttpsURLConnection secure
                 ? Optional.of((X509Certificate) secure.getServerCertificates()[0])
                 : Optional.empty();
@@ -72,10 +94,23 @@ public final class JdkHttpCaller {
         try (InputStream body = status < HttpURLConnection.HTTP_BAD_REQUEST
                 ? connection.getInputStream()
                 : connection.getErrorStream()) {
-            String text = body == null
-                    ? "HTTP " + status
-                    : new String(SizeLimitedReader.readBytes(body, "the answer", LIMIT_BYTES), StandardCharsets.UTF_8);
+            String text = body == null ? "HTTP " + status : reader.read(body);
             return new Answer(status, text, presented);
         }
+    }
+
+    private static String readAll(InputStream body) throws IOException {
+        return new String(SizeLimitedReader.readBytes(body, "the answer", LIMIT_BYTES), StandardCharsets.UTF_8);
+    }
+
+    private static String readLines(InputStream body, Predicate<String> needed) throws IOException {
+        BufferedReader lines = new BufferedReader(new InputStreamReader(body, StandardCharsets.UTF_8));
+        StringBuilder kept = new StringBuilder();
+        for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+            if (needed.test(line) && kept.append(line).append('\n').length() > LIMIT_BYTES) {
+                throw new IOException("the answer is larger than " + SizeLimitedReader.describe(LIMIT_BYTES));
+            }
+        }
+        return kept.toString();
     }
 }

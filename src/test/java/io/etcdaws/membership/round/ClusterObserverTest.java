@@ -116,7 +116,7 @@ class ClusterObserverTest extends ActorFixture {
         assertEquals(THREE, seen.group());
         assertEquals(DataDirectory.UNIDENTIFIED, seen.dataDirectory());
         assertEquals(PeersFileState.MISSING, seen.files().peersFile());
-        assertEquals(3, seen.history().sightings().size(), "the group holds all members, so none is looked up");
+        assertEquals(3, Samples.sightings(seen).size(), "the group holds all members, so none is looked up");
     }
 
     @Test
@@ -178,7 +178,7 @@ class ClusterObserverTest extends ActorFixture {
         Observation seen = observed();
         InstanceSighting notFound = InstanceSighting.once(
                 Optional.of(ID_OF_C), InstanceState.NOT_FOUND, false, M0.plus(Duration.ofSeconds(1)));
-        assertEquals(notFound, seen.history().sightings().get(C.id()));
+        assertEquals(notFound, Samples.sightings(seen).get(C.id()));
         assertEquals(new NotServing(), seen.peers().get(address(3)));
     }
 

@@ -118,7 +118,7 @@ class ObservationDraftTest {
         ObservationDraft draft =
                 draft(Role.MEMBER, 1, serving(1, A, member(5, "etcd9", "http://alias-of-i-0000000b:2380")));
         assertTrue(draft.lookUpsNeeded(M0, MAX_AGE).isEmpty());
-        InstanceSighting sighting = finish(draft, M0).history().sightings().get(new MemberId(5));
+        InstanceSighting sighting = Samples.sightings(finish(draft, M0)).get(new MemberId(5));
         assertEquals(
                 InstanceSighting.once(Optional.of(new InstanceId("i-0000000b")), InstanceState.RUNNING, true, M0),
                 sighting);
@@ -129,7 +129,7 @@ class ObservationDraftTest {
         ObservationDraft proxy = draft(Role.PROXY, 2, serving(1, A, C));
         assertTrue(proxy.lookUpsNeeded(M0, MAX_AGE).isEmpty());
         assertEquals(
-                Set.of(new MemberId(1)), finish(proxy, M0).history().sightings().keySet());
+                Set.of(new MemberId(1)), Samples.sightings(finish(proxy, M0)).keySet());
     }
 
     /** A round in which C is outside the group. EC2 has not answered if {@code found} is null. */
@@ -153,7 +153,7 @@ class ObservationDraftTest {
 
     private @Nullable InstanceSighting sightingOfC(int second, @Nullable Map<InstanceId, Instance> found) {
         Observation seen = round(second, found, serving(1, A, C), new NotServing(), new Silent("no answer"));
-        return seen.history().sightings().get(C.id());
+        return Samples.sightings(seen).get(C.id());
     }
 
     private static InstanceSighting notFound(int since, int lastRead, int reads) {

@@ -36,8 +36,8 @@ public final class Disputes extends Invariant {
     @Override
     public void tick() {
         if (world.badData.hasChangedValues()) {
-            world.etcd
-                    .processes()
+            world.etcd.processes().stream()
+                    .filter(SimulatedEtcd::serves)
                     .forEach(it -> sides.merge(it.self(), seenBy(it).undecidedSideOf(it.self()), Math::max));
         }
         if (world.steadiness.ofCluster() > COMPARED_AFTER) {

@@ -132,7 +132,7 @@ public final class RestoringNodeRules {
                 .filter(voter -> !waitsInGroup(voter, view.orElseThrow(), observation))
                 .filter(voter -> mayServe(
                         view.orElseThrow().stateOf(voter),
-                        observation.history().sightings().get(voter.id())))
+                        observation.sightingOf(voter).orElse(null)))
                 .map(Member::toString)
                 .toList();
         return outside.size() >= ClusterView.quorumOf(voters.size()) ? outside : List.of();

@@ -49,7 +49,7 @@ public final class ShortWalRules {
         return ClusterFinder.findApartFromAlarm(observation)
                 .withQuorum()
                 .filter(view -> view.id().equals(flaw.of().cluster())
-                        && view.hasUpToDateQuorumWithout(flaw.of().member()))
+                        && view.marginWhileAway(flaw.of().member(), view::hasCaughtUp) >= 0)
                 .isPresent();
     }
 

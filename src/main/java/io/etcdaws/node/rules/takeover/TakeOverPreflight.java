@@ -88,7 +88,7 @@ public record TakeOverPreflight(HostAddress self, ScalingGroup group, Map<HostAd
             return Optional.of("the database is full, so the cluster refuses writes");
         }
         return view.whyAllAreNeeded(0)
-                .or(() -> isAlone() || view.hasUpToDateQuorumWithout(own.self())
+                .or(() -> isAlone() || view.marginWhileAway(own.self(), view::hasCaughtUp) >= 0
                         ? Optional.empty()
                         : Optional.of("the cluster has no quorum without this member. Add a third member first"));
     }

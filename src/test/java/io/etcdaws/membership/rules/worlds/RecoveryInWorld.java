@@ -55,7 +55,7 @@ record RecoveryInWorld(World world, List<Member> members) {
     }
 
     private boolean isTerminated(Member member) {
-        InstanceSighting sighting = world.seen.history().sightings().get(member.id());
+        InstanceSighting sighting = Samples.sightings(world.seen).get(member.id());
         return sighting != null && sighting.state() == InstanceState.TERMINATED;
     }
 
@@ -63,7 +63,7 @@ record RecoveryInWorld(World world, List<Member> members) {
         LastSignsOfLife life = new LastSignsOfLife(
                 List.of(new SignOfLife(date(seen.now()), Samples.CLUSTER, 1)),
                 members.stream().map(it -> MemberPlacement.of(it, seen)).toList());
-        List<Instance> answer = seen.history().sightings().values().stream()
+        List<Instance> answer = Samples.sightings(seen).values().stream()
                 .flatMap(it -> it.instance().stream()
                         .map(id -> new Instance(id, Optional.empty(), it.state(), Optional.empty(), Set.of(), "a")))
                 .toList();

@@ -302,7 +302,7 @@ final class World {
     Observation later() {
         GroupStability stable = seen.history().stability();
         Map<MemberId, MemberRecord> records = new HashMap<>(seen.history().members());
-        later(seen.history().sightings())
+        later(Samples.sightings(seen))
                 .forEach((id, it) -> records.put(
                         id,
                         Defaults.of(seen.history().recordOf(id))
