@@ -20,6 +20,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.zip.Deflater;
+import java.util.zip.GZIPOutputStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -211,9 +213,25 @@ public final class SnapshotWriter {
     }
 
     private static void compress(InputStream data, OutputStream to) throws IOException {
-        try (ParallelGzip compressed = new ParallelGzip(to)) {
+        FastGzip compressed = new FastGzip(to);
+        try {
             data.transferTo(compressed);
             compressed.finish();
+        } finally {
+            compressed.freeMemory();
+        }
+    }
+
+    /** Compresses fast rather than well, because the machine also runs etcd. */
+    private static final class FastGzip extends GZIPOutputStream {
+        FastGzip(OutputStream to) throws IOException {
+            super(to, 128 * 1024);
+            def.setLevel(Deflater.BEST_SPEED);
+        }
+
+        /** Unlike {@link #close}, it neither completes the file after a failure, nor closes the store's stream. */
+        void freeMemory() {
+            def.end();
         }
     }
 }
