@@ -52,12 +52,6 @@ public sealed interface MembershipChange {
     /** Whether a member list shows this change. */
     boolean isInEffect(List<Member> members);
 
-    /**
-     * Whether it cannot cost the quorum, whatever other changes are made at the same time. Such a change never reduces
-     * {@code 2 * healthy voters - all voters}, or leaves only healthy voters.
-     */
-    boolean neverCostsQuorum(ClusterView view);
-
     /** Adds a member that has not started yet. */
     record Add(PeerUrl peerUrl, boolean learner) implements MembershipChange {
         @Override
@@ -83,11 +77,6 @@ public sealed interface MembershipChange {
         @Override
         public boolean isInEffect(List<Member> members) {
             return members.stream().anyMatch(it -> it.peerUrlTexts().contains(peerUrl.text()));
-        }
-
-        @Override
-        public boolean neverCostsQuorum(ClusterView view) {
-            return learner;
         }
     }
 
@@ -135,13 +124,6 @@ public sealed interface MembershipChange {
         public boolean isInEffect(List<Member> members) {
             return members.stream().noneMatch(it -> it.id().equals(member.id()));
         }
-
-        /** Several voters may leave at once. The rule {@code leave-cluster} keeps one of them. */
-        @Override
-        public boolean neverCostsQuorum(ClusterView view) {
-            return !(view.stateOf(member) instanceof PeerState.Serving)
-                    || view.votersExcept(member).stream().allMatch(view::isReachable);
-        }
     }
 
     /** Makes a learner a voter. */
@@ -169,11 +151,6 @@ public sealed interface MembershipChange {
         @Override
         public boolean isInEffect(List<Member> members) {
             return members.stream().anyMatch(it -> it.id().equals(member.id()) && it.voter());
-        }
-
-        @Override
-        public boolean neverCostsQuorum(ClusterView view) {
-            return true; // Only healthy learners are promoted.
         }
     }
 
@@ -207,11 +184,6 @@ public sealed interface MembershipChange {
             return members.stream()
                     .anyMatch(it ->
                             it.id().equals(member.id()) && it.peerUrlTexts().equals(List.of(peerUrl.text())));
-        }
-
-        @Override
-        public boolean neverCostsQuorum(ClusterView view) {
-            return false;
         }
     }
 }

@@ -9,6 +9,7 @@ import io.etcdaws.membership.change.ChangeOutcome.Refused;
 import io.etcdaws.membership.change.ChangeOutcome.Uncertain;
 import io.etcdaws.membership.rules.change.NextLeaderSelection;
 import io.etcdaws.membership.rules.change.QuorumCheck;
+import io.etcdaws.membership.rules.change.QuorumRules;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.MembershipChange;
 import io.etcdaws.model.MembershipChange.Add;
@@ -153,7 +154,7 @@ final class LockedMembershipChange extends ChangeAttempt {
      * bad data, and only while all other voters answer. Any number of such removals leaves the majority with good data.
      */
     private boolean needsNoLock(Kind refusal) {
-        return (refusal == Kind.NO_SPACE && change.neverCostsQuorum(basis))
+        return (refusal == Kind.NO_SPACE && QuorumRules.needsNoLock(change, basis))
                 || (refusal == Kind.CORRUPT && change instanceof Remove && basis.ignoresAlarm());
     }
 

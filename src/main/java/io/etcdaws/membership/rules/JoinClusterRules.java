@@ -5,7 +5,6 @@ import io.etcdaws.membership.rules.advice.NodeFaultAdvice;
 import io.etcdaws.membership.rules.change.DeadMemberRemovalRules;
 import io.etcdaws.membership.rules.change.DeadMemberRemovalRules.Verdict;
 import io.etcdaws.membership.rules.change.LearnerRules;
-import io.etcdaws.membership.rules.change.LeftoverChangeRules;
 import io.etcdaws.membership.rules.change.QuorumRules;
 import io.etcdaws.membership.rules.change.UnusablePeerUrl;
 import io.etcdaws.membership.rules.decision.Decision;
@@ -22,7 +21,6 @@ import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.DecisionPolicy.JoinAs;
 import io.etcdaws.model.FoundClusters;
 import io.etcdaws.model.MembershipChange.Add;
-import io.etcdaws.model.MembershipChange.Promote;
 import io.etcdaws.model.MembershipChange.Remove;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.ObservationText;
@@ -41,7 +39,6 @@ import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.EtcdVersion;
 import io.etcdaws.model.etcd.Member;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -58,7 +55,7 @@ record JoinClusterRules(ClusterView view, Observation observation, DecisionPolic
         return joinClusterRules
                 .checkAdmission()
                 .or(joinClusterRules::removeDeadMember)
-                .or(new LeftoverChangeRules(view, observation, policy)::promoteReadyLearner)
+                .or(joinClusterRules::promoteReadyLearner)
                 .or(joinClusterRules::waitForOtherJoins)
                 .or(joinClusterRules::waitForUsablePeerUrl)
                 .orElseGet(joinClusterRules::add);
@@ -176,31 +173,32 @@ record JoinClusterRules(ClusterView view, Observation observation, DecisionPolic
     }
 
     private Optional<Decision> removeDeadMember() {
-        List<String> until = new ArrayList<>();
-        boolean onlyTime = true;
-        for (Member member : view.members()) {
-            Verdict verdict = DeadMemberRemovalRules.judge(member, view, observation, policy);
-            switch (verdict.kind()) {
-                case STAYS -> {}
-                case WAIT_FOR_TIME -> until.add(verdict.text());
-                case WAIT_FOR_VOTERS -> {
-                    until.add(verdict.text());
-                    onlyTime = false;
-                }
-                case REMOVE -> {
-                    String why = verdict.text() + ", and this node cannot join while the member is listed";
-                    DecisionReason reason = Rule.REMOVE_DEAD_MEMBER.because(why, verdict.evidence());
-                    return Optional.of(new ChangeMembership(new Remove(member, verdict.mayBeIsolated()), view, reason));
-                }
-            }
-        }
-        if (until.isEmpty()) {
+        String remark = ", and this node cannot join while the member is listed";
+        return DeadMemberRemovalRules.removeFirst(
+                        view.members(), view, observation, policy, Rule.REMOVE_DEAD_MEMBER, remark)
+                .map(Decision.class::cast)
+                .or(this::waitForDeadMembers);
+    }
+
+    private Optional<Decision> waitForDeadMembers() {
+        List<Verdict> pending = view.members().stream()
+                .map(member -> DeadMemberRemovalRules.judge(member, view, observation, policy))
+                .filter(verdict -> verdict.kind() != Verdict.Kind.STAYS)
+                .toList();
+        if (pending.isEmpty()) {
             return Optional.empty();
         }
+        List<String> until = pending.stream().map(Verdict::text).toList();
         String waitingFor = String.join("; ", until);
         DecisionReason reason =
                 Rule.REMOVE_DEAD_MEMBER.because("dead members must be removed before this node can join", until);
+        boolean onlyTime = pending.stream().allMatch(verdict -> verdict.kind() == Verdict.Kind.WAIT_FOR_TIME);
         return Optional.of(onlyTime ? Wait.forTime(waitingFor, reason) : Wait.forOthers(waitingFor, reason));
+    }
+
+    /** Periodic mode leaves that to the node whose turn it is. */
+    private Optional<ChangeMembership> promoteReadyLearner() {
+        return periodic() ? Optional.empty() : new LearnerRules(view, observation, Duration.ZERO).promoteFirstReady();
     }
 
     /**
@@ -313,21 +311,11 @@ record JoinClusterRules(ClusterView view, Observation observation, DecisionPolic
                         .isPresent())
                 .findFirst();
         if (inGroup.isPresent()) {
-            return promoteOrAwait(inGroup.get());
+            return Wait.forOthers(inGroup.get() + " to become a voter", reason("the group has one learner at a time"));
         }
         boolean refused = observation.process().actions().learnerRefusal().stream()
                 .anyMatch(it -> it.holds(view, observation.now()));
         return refused && !learners.isEmpty() ? makeRoomBeside(learners) : addAs(true, why);
-    }
-
-    private Decision promoteOrAwait(Member learner) {
-        // Periodic mode promotes it as soon as it is up to date.
-        return view.healthy(learner) && !periodic() && LearnerRules.isFitToVote(learner, view, observation)
-                ? new ChangeMembership(
-                        new Promote(learner),
-                        view,
-                        reason("the group has one learner at a time, and this one is healthy"))
-                : Wait.forOthers(learner + " to become a voter", reason("the group has one learner at a time"));
     }
 
     /** Removes a learner whose instance is outside the group. A foreign learner is somebody else's, and stays. */

@@ -312,18 +312,11 @@ public final class LeaveClusterRules {
 
     /** Removes a dead voter although the group is paused. The other nodes keep that voter, because they may not know of this node's notice. */
     private Optional<Decision> removeDeadVoterDespitePause(ClusterView view) {
-        for (Member voter : view.voters()) {
-            DeadMemberRemovalRules.Verdict verdict = DeadMemberRemovalRules.judge(voter, view, observation, policy);
-            if (observation.pause().isPresent() && verdict.kind() == DeadMemberRemovalRules.Verdict.Kind.REMOVE) {
-                String why =
-                        verdict.text() + ". The group is paused, but " + leaves() + ", which would cost the quorum";
-                return Optional.of(new ChangeMembership(
-                        new Remove(voter, verdict.mayBeIsolated()),
-                        view,
-                        ruleFor(notice).because(why, verdict.evidence())));
-            }
-        }
-        return Optional.empty();
+        String remark = ". The group is paused, but " + leaves() + ", which would cost the quorum";
+        return observation
+                .pause()
+                .flatMap(any -> DeadMemberRemovalRules.removeFirst(
+                        view.voters(), view, observation, policy, ruleFor(notice), remark));
     }
 
     /** Returns why this node's member leaves now, or empty while the node waits for its replacement. */

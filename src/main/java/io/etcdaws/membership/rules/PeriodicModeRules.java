@@ -19,7 +19,6 @@ import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.DecisionPolicy.Periodic;
-import io.etcdaws.model.MembershipChange.Promote;
 import io.etcdaws.model.MembershipChange.Remove;
 import io.etcdaws.model.MembershipChange.Update;
 import io.etcdaws.model.Observation;
@@ -106,25 +105,13 @@ final class PeriodicModeRules {
     }
 
     Optional<Decision> removeDeadMember() {
-        for (Member member : view.members()) {
-            Verdict verdict = DeadMemberRemovalRules.judge(member, view, observation, policy);
-            if (verdict.kind() == Verdict.Kind.REMOVE) {
-                return Optional.of(turn.take(
-                        new Remove(member, verdict.mayBeIsolated()),
-                        Rule.REMOVE_DEAD_MEMBER.because(verdict.text(), verdict.evidence())));
-            }
-        }
-        return Optional.empty();
+        return DeadMemberRemovalRules.removeFirst(
+                        view.members(), view, observation, policy, Rule.REMOVE_DEAD_MEMBER, "")
+                .map(removal -> turn.take(removal.change(), removal.reason()));
     }
 
     Optional<Decision> promoteReadyLearner() {
-        List<Member> ready = learners.ready();
-        if (ready.isEmpty()) {
-            return Optional.empty();
-        }
-        Member learner = ready.get(0);
-        return Optional.of(turn.take(
-                new Promote(learner), reason(Rule.PROMOTE_LEARNER, learner + " is up to date with the leader")));
+        return learners.promoteFirstReady().map(vote -> turn.take(vote.change(), vote.reason()));
     }
 
     Optional<Decision> removeStuckLearner() {

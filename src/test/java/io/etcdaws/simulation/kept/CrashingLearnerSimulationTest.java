@@ -58,4 +58,14 @@ final class CrashingLearnerSimulationTest {
                 .at(116484, Kind.FLAP_ETCD, 0, 40)
                 .assertReaches("as a learner", "etcd crashes on i-00000002", WAITS, "sends: promote etcd-1");
     }
+
+    /** A short time of stability alone would give this learner its vote. */
+    @Test
+    void norDoesOneThatRunsForAWhileBetweenTwoCrashes() {
+        KeptSchedule.of(1, 1, Version.V3_5, 140000)
+                .at(30000, Kind.SCALE_OUT, 0, 2)
+                .at(38000, Kind.FLAP_ETCD, 1, 2)
+                .at(85000, Kind.FLAP_ETCD, 1, 2)
+                .assertReaches("etcd crashes on i-00000002", WAITS, "etcd crashes on i-00000002", "sends: promote");
+    }
 }

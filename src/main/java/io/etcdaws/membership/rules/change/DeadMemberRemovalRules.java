@@ -1,5 +1,8 @@
 package io.etcdaws.membership.rules.change;
 
+import io.etcdaws.membership.rules.decision.Decision.ChangeMembership;
+import io.etcdaws.membership.rules.decision.DecisionReason;
+import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.model.ClusterFinder;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.DecisionPolicy;
@@ -21,14 +24,8 @@ import java.util.Optional;
 public final class DeadMemberRemovalRules {
     private DeadMemberRemovalRules() {}
 
-    /**
-     * Whether a member may be removed.
-     *
-     * @param text what happened to its instance, or what must happen first
-     * @param evidence for a removal: what was seen, one fact per line
-     * @param mayBeIsolated whether the instance may be in another account, and only this node cannot reach it
-     */
-    public record Verdict(Kind kind, String text, List<String> evidence, boolean mayBeIsolated) {
+    /** Says whether a member may be removed. The text says what happened to its instance, or what must happen first. */
+    public record Verdict(Kind kind, String text) {
         public enum Kind {
             /** The member is not known to be dead. */
             STAYS,
@@ -40,10 +37,32 @@ public final class DeadMemberRemovalRules {
         }
 
         private static final Verdict STAYS = new Verdict(Kind.STAYS, "");
+    }
 
-        private Verdict(Kind kind, String text) {
-            this(kind, text, List.of(), false);
+    /** Returns the removal of the first of these members that is dead. The reason ends with the remark. */
+    public static Optional<ChangeMembership> removeFirst(
+            List<Member> members,
+            ClusterView view,
+            Observation observation,
+            DecisionPolicy policy,
+            Rule rule,
+            String remark) {
+        for (Member member : members) {
+            Verdict verdict = judge(member, view, observation, policy);
+            if (verdict.kind() == Verdict.Kind.REMOVE) {
+                InstanceSighting sighting = observation.sightingOf(member).orElseThrow();
+                // The instance may be in another account, where only this node cannot reach it.
+                boolean mayBeIsolated =
+                        sighting.state() == InstanceState.NOT_FOUND && !(view.stateOf(member) instanceof NotServing);
+                DecisionReason reason = rule.because(
+                        verdict.text() + remark,
+                        ObservationText.member(member, view),
+                        ObservationText.sighting(sighting),
+                        quorumWithout(member, view));
+                return Optional.of(new ChangeMembership(new Remove(member, mayBeIsolated), view, reason));
+            }
         }
+        return Optional.empty();
     }
 
     public static Verdict judge(Member member, ClusterView view, Observation observation, DecisionPolicy policy) {
@@ -67,11 +86,7 @@ public final class DeadMemberRemovalRules {
         }
         return guardQuorum(member, view)
                 .map(forbidden -> new Verdict(Verdict.Kind.WAIT_FOR_VOTERS, "more healthy voters: " + forbidden))
-                .orElseGet(() -> new Verdict(
-                        Verdict.Kind.REMOVE,
-                        describeLoss(member, sighting, parked),
-                        evidence(member, view, sighting),
-                        sighting.state() == InstanceState.NOT_FOUND && !(view.stateOf(member) instanceof NotServing)));
+                .orElseGet(() -> new Verdict(Verdict.Kind.REMOVE, describeLoss(member, sighting, parked)));
     }
 
     /** Returns why the removal of a member would risk the quorum, or empty if it would not. */
@@ -150,11 +165,6 @@ public final class DeadMemberRemovalRules {
                         + parked.map(state -> " is in " + state + " and runs no etcd")
                                 .orElse(" is outside the group");
         };
-    }
-
-    private static List<String> evidence(Member member, ClusterView view, InstanceSighting sighting) {
-        return List.of(
-                ObservationText.member(member, view), ObservationText.sighting(sighting), quorumWithout(member, view));
     }
 
     public static String quorumWithout(Member member, ClusterView view) {

@@ -1,10 +1,13 @@
 package io.etcdaws.membership.rules.change;
 
+import io.etcdaws.membership.rules.decision.Decision.ChangeMembership;
+import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.model.ClusterFinder;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.MemberRecord;
 import io.etcdaws.model.MembershipChange.Promote;
 import io.etcdaws.model.Observation;
+import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceState;
 import io.etcdaws.model.aws.LifecycleTransition;
@@ -24,24 +27,24 @@ public record LearnerRules(ClusterView view, Observation observation, Duration t
     /** The timeout is this many times as long while etcd receives its first snapshot, because it reports no progress meanwhile. */
     private static final int LONGER_WHILE_IT_RUNS = 10;
 
-    /** Returns the learners that can get their vote now. */
-    public List<Member> ready() {
+    /** Promotes a learner that another machine has reached, if neither its data nor the quorum speaks against its vote. */
+    public Optional<ChangeMembership> promoteFirstReady() {
         return ours().stream()
-                .filter(view::hasCaughtUp)
-                .filter(observation::expects)
-                .filter(learner -> isFitToVote(learner, view, observation))
-                .toList();
+                .filter(learner -> view.hasCaughtUp(learner)
+                        && observation.expects(learner)
+                        && keepsQuorum(learner)
+                        && !isUnreached(learner, observation)
+                        && !isDisputed(learner, view, observation)
+                        && !isRiskyAsVoter(learner, view, observation))
+                .findFirst()
+                .map(learner -> new ChangeMembership(
+                        new Promote(learner),
+                        view,
+                        Rule.PROMOTE_LEARNER.because(
+                                learner + " is up to date with the leader", ObservationText.members(view))));
     }
 
-    /** Returns whether another machine has reached a learner, and neither its data nor the quorum speaks against its vote. */
-    public static boolean isFitToVote(Member learner, ClusterView view, Observation observation) {
-        return keepsQuorum(learner, view)
-                && !isUnreached(learner, observation)
-                && !isDisputed(learner, view, observation)
-                && !isRiskyAsVoter(learner, view, observation);
-    }
-
-    private static boolean keepsQuorum(Member learner, ClusterView view) {
+    private boolean keepsQuorum(Member learner) {
         return QuorumRules.allowsForced(new Promote(learner), view);
     }
 

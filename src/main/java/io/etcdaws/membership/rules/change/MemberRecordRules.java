@@ -56,7 +56,7 @@ public record MemberRecordRules(
     /** Returns the peers whose details a rule still needs. An answer never adds to them. */
     public List<HostAddress> detailsNeeded() {
         boolean asksVoters =
-                isLeaving() || healthyPeers().anyMatch(it -> lacksProofOfReach(it) || needsProofOfStability(it));
+                isLeaving() || serving().anyMatch(it -> lacksProofOfReach(it) || needsProofOfStability(it));
         return peers.keySet().stream()
                 .filter(address -> policy.role() == DecisionPolicy.Role.MEMBER && !details.containsKey(address))
                 .filter(address -> peers.get(address) instanceof Serving peer
@@ -82,7 +82,10 @@ public record MemberRecordRules(
     private MemberRecord next(MemberId id, Optional<InstanceSighting> read, MonotonicTime now) {
         MemberRecord last = recordOf(id);
         Optional<Serving> peer = serving().filter(it -> it.self().equals(id)).findFirst();
-        MonotonicTime failedAt = isDown(id)
+        MonotonicTime failedAt = found.view().stream()
+                        .anyMatch(view -> view.find(id)
+                                .filter(it -> it.started() && isDown(it, view))
+                                .isPresent())
                 ? now
                 : peer.flatMap(this::sinceRestart)
                         .map(now::minus)
@@ -121,12 +124,8 @@ public record MemberRecordRules(
     }
 
     /** A learner is unhealthy while it catches up, and all voters are unhealthy without a quorum. Neither means that its etcd is down. */
-    private boolean isDown(MemberId id) {
-        ClusterView view = found.view().orElse(null);
-        Member member = view == null ? null : view.find(id).orElse(null);
-        if (view == null || member == null || !member.started()) {
-            return false;
-        }
+    private boolean isDown(Member member, ClusterView view) {
+
         if (member.learner()) {
             return view.stateOf(member) instanceof PeerState.NotServing;
         }
@@ -290,10 +289,6 @@ public record MemberRecordRules(
 
     private Stream<Serving> serving() {
         return peers.values().stream().filter(Serving.class::isInstance).map(Serving.class::cast);
-    }
-
-    private Stream<Serving> healthyPeers() {
-        return serving().filter(Serving::healthy);
     }
 
     private static boolean hasPassed(Duration time, MonotonicTime since, MonotonicTime now) {

@@ -3,6 +3,10 @@ package io.etcdaws.membership.rules.change;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.MemberRecord;
 import io.etcdaws.model.MembershipChange;
+import io.etcdaws.model.MembershipChange.Add;
+import io.etcdaws.model.MembershipChange.Promote;
+import io.etcdaws.model.MembershipChange.Remove;
+import io.etcdaws.model.PeerState;
 import io.etcdaws.model.etcd.Member;
 import java.util.Optional;
 import java.util.function.Function;
@@ -33,6 +37,18 @@ public final class QuorumRules {
                 && records.apply(it).standing() != MemberRecord.Standing.ABSENT;
         int before = view.margin(countedOn.or(savesAtTimes));
         return allowsForced(change, view) && view.marginAfter(change, countedOn) >= Math.min(0, before);
+    }
+
+    /**
+     * Returns whether a change cannot cost the quorum, whatever other changes are made at the same time. Such a change never lowers the margin, or
+     * leaves only healthy voters. Only healthy learners are promoted, and if all voters leave at once, the rule {@code leave-cluster} keeps one.
+     */
+    public static boolean needsNoLock(MembershipChange change, ClusterView view) {
+        if (change instanceof Remove remove) {
+            return !(view.stateOf(remove.member()) instanceof PeerState.Serving)
+                    || view.votersExcept(remove.member()).stream().allMatch(view::isReachable);
+        }
+        return change instanceof Promote || (change instanceof Add add && add.learner());
     }
 
     public static boolean isCountedOn(Member member, ClusterView view, MemberRecord record) {

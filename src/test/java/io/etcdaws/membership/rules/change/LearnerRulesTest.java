@@ -22,7 +22,7 @@ class LearnerRulesTest {
     private static String verdict(Scene scene) {
         LearnerRules learners = new LearnerRules(scene.view(), scene.observation(), Duration.ofMinutes(5));
         boolean stuck = !learners.stuck().isEmpty();
-        if (learners.ready().isEmpty()) {
+        if (learners.promoteFirstReady().isEmpty()) {
             return stuck ? "stuck" : "waits";
         }
         return stuck ? "ready and stuck" : "ready";

@@ -93,6 +93,6 @@ class VoluntaryChangeTest {
 
         LearnerRules rules = new LearnerRules(scene.view(), scene.observation(), Duration.ZERO);
 
-        assertEquals(isReady, !rules.ready().isEmpty());
+        assertEquals(isReady, rules.promoteFirstReady().isPresent());
     }
 }
