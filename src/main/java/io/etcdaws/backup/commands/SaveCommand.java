@@ -5,12 +5,18 @@ import io.etcdaws.backup.ports.BackupAccess;
 import io.etcdaws.backup.ports.DifferingDataGuard;
 import io.etcdaws.backup.rules.SnapshotProvenance;
 import io.etcdaws.backup.rules.SnapshotSchedule;
+import io.etcdaws.backup.snapshot.OnDemandSnapshotSaver;
+import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.backup.snapshot.SnapshotConfirmer;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.backup.snapshot.SnapshotWriter;
 import io.etcdaws.membership.ClusterAccess;
 import io.etcdaws.model.Observation;
+import io.etcdaws.model.advice.EtcdAwsCommand;
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.Problem;
 import io.etcdaws.platform.CommandFailedException;
+import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.cli.CommandReport;
 import io.etcdaws.platform.cli.CommandSession;
 import io.etcdaws.platform.cli.CommandUsage;
@@ -19,9 +25,12 @@ import io.etcdaws.platform.cli.MutatingCommand;
 import io.etcdaws.platform.cli.Option;
 import io.etcdaws.platform.cli.UsageException;
 import io.etcdaws.platform.config.SnapshotLocations;
+import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.etcd.MemberSnapshot;
+import io.etcdaws.platform.etcd.client.ChangeSource;
 import io.etcdaws.platform.etcd.credentials.CredentialsException;
 import io.etcdaws.platform.os.ProcessUser;
+import io.etcdaws.platform.os.Retry;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.AccessDeniedException;
@@ -29,6 +38,7 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
@@ -38,19 +48,28 @@ public final class SaveCommand implements MutatingCommand<SaveCommand.Plan> {
     private static final Option<Boolean> IF_UPGRADING = Option.flag(
             "--if-upgrading", "Save only during an upgrade, when this node runs a newer etcd than another member.");
 
+    /** An election, or a stall of the member, usually ends within this time. */
+    private static final Duration FOR_A_QUORUM = Duration.ofSeconds(5);
+
     sealed interface Plan {}
+
+    private sealed interface Saving extends Plan {
+        Observation seen();
+    }
 
     private record Skip() implements Plan {}
 
-    private record ToFile(Path file, Observation seen) implements Plan {}
+    private record ToFile(Path file, Observation seen) implements Saving {}
 
-    private record ToStore(URI location, Observation seen, boolean agrees) implements Plan {}
+    private record ToStore(URI location, Observation seen, boolean agrees) implements Saving {}
 
     private record SavedFile(boolean saved, String file, long revision) {}
 
     @Override
     public CommandUsage usage() {
         return CommandUsage.of("snapshot save", "Save a snapshot of this node's etcd now.")
+                .withDetails(
+                        "Exit code 0 means that a snapshot has all earlier writes. A member without quorum still saves its data, but the command then exits with 7.")
                 .withArgument(
                         "FILE|URL",
                         "A new file, or another location such as s3://bucket/prefix. Default: snapshot.location.")
@@ -113,10 +132,39 @@ public final class SaveCommand implements MutatingCommand<SaveCommand.Plan> {
     }
 
     private CommandReport carryOut(Plan plan, CommandSession session) throws IOException, CredentialsException {
-        if (plan instanceof ToFile to) {
-            return V2KeyDetector.addTo(save(to, ClusterAccess.of(session)), session, to.seen());
+        if (!(plan instanceof Saving saving)) {
+            return describe(plan);
         }
-        return plan instanceof ToStore to ? V2KeyDetector.addTo(save(to, session), session, to.seen()) : describe(plan);
+        boolean isUpToDate = catchUp(saving.seen(), ClusterAccess.of(session));
+        CommandReport saved = V2KeyDetector.addTo(
+                plan instanceof ToFile to ? save(to, ClusterAccess.of(session)) : save((ToStore) plan, session),
+                session,
+                saving.seen());
+        return isUpToDate
+                ? saved
+                : saved.failing(
+                        ExitCode.REFUSED,
+                        new Problem(
+                                "the snapshot is saved, but it may lack writes that other members have, because this member does not reach a quorum",
+                                Fix.of(
+                                        "save another one on a healthy member. To find one, run",
+                                        EtcdAwsCommand.STATUS)));
+    }
+
+    /** Reads through a quorum, after which the member has all writes that were acknowledged before. Returns false if that fails. */
+    private static boolean catchUp(Observation seen, ClusterAccess cluster) throws CredentialsException {
+        ChangeSource member =
+                cluster.client().changesOf(cluster.endpoint(seen.self().address()));
+        try {
+            Retry.within(FOR_A_QUORUM, Duration.ofMillis(500))
+                    .call(
+                            member::confirmed,
+                            failure -> failure instanceof EtcdException it
+                                    && it.kind() != EtcdException.Kind.CONNECTION_REFUSED);
+            return true;
+        } catch (EtcdException e) {
+            return false; // The data of a member without quorum may be the only copy, so it is still saved.
+        }
     }
 
     private static CommandReport save(ToFile plan, ClusterAccess cluster) throws IOException, CredentialsException {
@@ -138,19 +186,10 @@ public final class SaveCommand implements MutatingCommand<SaveCommand.Plan> {
         SnapshotRepository snapshots = BackupAccess.of(session).present(plan.location(), plan.seen());
         Instant now = snapshots.now();
         SnapshotProvenance provenance = SnapshotProvenance.agreed(plan.agrees() ? Optional.of(now) : Optional.empty());
-        return snapshots
-                .writer()
-                .from(
-                        provenance,
-                        SnapshotConfirmer.asking(ClusterAccess.of(session).comparer(), plan.seen()))
-                .saveFrom(
-                        () -> ClusterAccess.of(session)
-                                .snapshot(plan.seen().self().address()),
-                        now,
-                        now)
-                .map(it ->
-                        CommandReport.of("saved " + it.summary(), Map.of("saved", true, "snapshot", it.toJsonTree())))
-                .orElseGet(() ->
-                        CommandReport.of("another node has saved a snapshot in this second", Map.of("saved", false)));
+        ClusterAccess cluster = ClusterAccess.of(session);
+        Snapshot saved = OnDemandSnapshotSaver.saveAll(
+                snapshots.writer().from(provenance, SnapshotConfirmer.asking(cluster.comparer(), plan.seen())),
+                () -> cluster.snapshot(plan.seen().self().address()));
+        return CommandReport.of("saved " + saved.summary(), Map.of("saved", true, "snapshot", saved.toJsonTree()));
     }
 }

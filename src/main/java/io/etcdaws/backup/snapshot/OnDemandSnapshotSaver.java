@@ -14,15 +14,15 @@ import java.util.function.Supplier;
 
 /** Saves a snapshot now, while other nodes may do the same. The store keeps only one of those that begin in the same second. */
 public final class OnDemandSnapshotSaver {
-    private static final int ATTEMPTS = 3;
+    private static final int ATTEMPTS = 5;
     private static final Duration UNTIL_NEXT_NAME = Duration.ofSeconds(1);
 
     private OnDemandSnapshotSaver() {}
 
-    /** Blocks until the store has a snapshot with all that the member has now. */
+    /** Saves the last snapshot of a member. The upload has no timeout, because this may be the last copy of the data. That matters more than the growth of etcd's database. */
     public static Snapshot save(SnapshotWriter writer, Supplier<CompletionStage<MemberSnapshot>> stream)
             throws IOException {
-        return write(writer, () -> EtcdException.await(stream.get()));
+        return saveAll(writer.withoutTimeout(), () -> EtcdException.await(stream.get()));
     }
 
     /** Saves the data of a stopped etcd. Returns empty if a snapshot already has all of that data, or if it has never had a key. */
@@ -32,18 +32,17 @@ public final class OnDemandSnapshotSaver {
         try (MemberSnapshot data = stopped.open()) {
             long saved =
                     ofItsCluster.stream().mapToLong(Snapshot::revision).max().orElse(1);
-            return data.revision() > saved ? Optional.of(write(writer, stopped)) : Optional.empty();
+            return data.revision() > saved ? Optional.of(saveAll(writer.withoutTimeout(), stopped)) : Optional.empty();
         }
     }
 
-    private static Snapshot write(SnapshotWriter writer, SnapshotWriter.Origin<IOException> origin) throws IOException {
-        // The upload has no timeout, because this may be the last copy of the data. That matters more than the growth
-        // of etcd's database.
-        SnapshotWriter patient = writer.withoutTimeout();
+    /** Blocks until the store has a snapshot with all that the member has now. */
+    public static <E extends Exception> Snapshot saveAll(SnapshotWriter writer, SnapshotWriter.Origin<E> origin)
+            throws IOException, E {
         Retry retry = Retry.after(Collections.nCopies(ATTEMPTS - 1, UNTIL_NEXT_NAME));
         do {
             Instant now = writer.now();
-            SnapshotWriter.Result result = patient.save(origin, now, now);
+            SnapshotWriter.Result result = writer.save(origin, now, now);
             if (result.lacksNothing()) {
                 return result.snapshot();
             }

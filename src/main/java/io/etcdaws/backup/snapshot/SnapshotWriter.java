@@ -151,9 +151,7 @@ public final class SnapshotWriter {
                 return Optional.empty();
             }
             if (!upload.commit()) {
-                return snapshots
-                        .trusted(id)
-                        .map(other -> new Result(other, false, other.revision() >= member.revision()));
+                return snapshots.trusted(id).map(other -> new Result(other, false, hasAllOf(other, member)));
             }
         }
         List<SnapshotMember> members = member.members().stream()
@@ -183,6 +181,13 @@ public final class SnapshotWriter {
             return Optional.empty();
         }
         return Optional.of(new Result(saved, true, true));
+    }
+
+    /** A change of users raises no revision. A snapshot from before a restore is left out when the latest data is chosen. */
+    private static boolean hasAllOf(Snapshot snapshot, MemberSnapshot member) {
+        return snapshot.revision() >= member.revision()
+                && !snapshot.beforeRestore()
+                && snapshot.usersVersion().orElse(-1) >= member.usersVersion().orElse(Long.MAX_VALUE);
     }
 
     /** Returns whether a description lacks its data. New data beside it would look like a whole snapshot, and pruning would rely on it. */
