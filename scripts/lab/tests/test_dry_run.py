@@ -21,7 +21,7 @@ ARGUMENTS = {
     "snapshot list": [""],
     "snapshot inspect": [f"--from {STORE}/etcd"],
     "snapshot save": ["", "/var/tmp/copy.db"],
-    "snapshot restore": ["latest --replace --yes"],
+    "snapshot restore": ["latest --revision 1 --replace --yes"],
     "undo": ["--prefix '*' --revision 1 --delete-new --yes"],
     "endpoints": ["--write /var/lib/etcd-aws/endpoints"],
 }

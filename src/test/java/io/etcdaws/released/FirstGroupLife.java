@@ -259,7 +259,8 @@ final class FirstGroupLife {
         // The restore waits until this node has confirmed it.
         second.machine().periodic().disable();
         second.machine().periodic().kill();
-        Processes.Running restore = first.start("snapshot", "restore", "latest", "--replace", "--yes");
+        String snapshot = first.run("snapshot", "list").succeeded().split(" ", 2)[0];
+Processes.Running restore = first.start("snapshot", "restore", snapshot, "--replace", "--yes");
         Awaitility.await("the tag of the restore")
                 .failFast(() -> assertRuns(restore))
                 .until(() -> group.cloud().tags().toString().contains("replacing "));

@@ -55,8 +55,7 @@ public final class RestoreCommand implements MutatingCommand<RestoreCommand.Plan
                 .withArgument(
                         RestoreSourceOptions.LABEL,
                         "latest: the newest data on any node, or the newest snapshot with the changes after it."
-                                + " With --replace on a cluster that serves, latest is the last snapshot without the later changes,"
-                                + " unless you add --at or --revision. Other sources: a snapshot's id, as listed; an instance's id, for"
+                                + " To go back in time, add --at or --revision. Other sources: a snapshot's id, as listed; an instance's id, for"
                                 + " the data of its etcd; a file, also compressed; an s3:// or file:// URL of a file or of another"
                                 + " group's snapshots; or - for standard input.")
                 .withOptions(

@@ -100,26 +100,25 @@ class BadDayRestoreIT extends RestoringTest {
     }
 
     @Test
-    void goingBackTwiceNeverTakesTheReplacedState() throws IOException {
-        LabNode node = aloneWithASnapshot();
-        // It would save a later snapshot between the two.
-        node.machine().periodic().disable();
-        node.machine().periodic().kill();
-        Path group = newestPackedFile().resolve("../..").normalize();
+void latestNeverTakesAServingClusterBack() {
+LabNode node = aloneWithASnapshot();
+String advice = "name the snapshot, time or revision, and add --replace";
 
-        String restored =
-                restore(node, "latest --replace").succeeded().replaceFirst("(?s).*Cluster (\\w+) serves.*", "$1");
-        assertHas("old", node);
-        // As if its first snapshot had failed.
-        Files.move(group.resolve(restored), directory.resolve("gone"));
-        node.etcdctl("put", "k", "unwanted").succeeded();
-        restore(node, "latest --replace").succeeded();
+assertEnds(7, advice, restore(node, "latest"));
+assertEnds(7, advice, restore(node, "latest --replace"));
+assertEnds(7, advice, restore(node, "latest --replace --accept-data-loss"));
+assertHas("new", node);
+assertEquals(0, node.dataSetAside());
 
-        assertHas("old", node);
-    }
+restore(node, lastSnapshot(node) + " --replace").succeeded();
+assertHas("old", node);
+}
 
-    @Test
-    void revisionsRiseAlsoIfAnEarlierSnapshotIsRestored() {
+private static String lastSnapshot(LabNode node) {
+return node.run("snapshot", "list").succeeded().split(" ", 2)[0];
+}
+
+@Test void revisionsRiseAlsoIfAnEarlierSnapshotIsRestored() {
         LabNode node = aloneWithASnapshot();
         Path file = directory.resolve("earlier.db");
         node.etcdctl("snapshot", "save", file.toString()).succeeded();
@@ -167,10 +166,11 @@ class BadDayRestoreIT extends RestoringTest {
         byte[] content = Files.readAllBytes(newest);
         Files.write(newest, Arrays.copyOf(content, content.length / 2));
 
-        assertEnds(8, "is damaged", restore(node, "latest --replace --dry-run"));
+        String snapshot = lastSnapshot(node);
+assertEnds(8, "is damaged", restore(node, snapshot + " --replace --dry-run"));
         Result refused = Awaitility.await("the recorded changes")
                 .until(
-                        () -> restore(node, "latest --replace"),
+                        () -> restore(node, snapshot + " --replace"),
                         it -> it.stderr().contains("and the changes after it"));
         followAdvice(node, refused).succeeded();
 
@@ -186,7 +186,7 @@ class BadDayRestoreIT extends RestoringTest {
                 .running()
                 .get(0);
 
-        restore(node, "latest --replace").succeeded();
+        restore(node, lastSnapshot(node) + " --replace").succeeded();
 
         assertHas("old", node);
         try (Stream<Path> files = Files.walk(node.dataDirectory())) {

@@ -1,5 +1,7 @@
 package io.etcdaws.simulation.aws;
 
+import java.util.Optional;
+import java.nio.charset.StandardCharsets;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.simulation.Simulation;
@@ -86,7 +88,15 @@ public final class StoreModel {
                         && files.containsKey(it.replace(".json", ".db.gz")));
     }
 
-    public void lose(int number) {
+    /** Returns the id of the snapshot that an operator would pick from the list to go back. */
+public Optional<String> lastSnapshot() {
+ return files.entrySet().stream()
+  .filter(it -> it.getKey().endsWith(".json") && !new String(it.getValue(), StandardCharsets.UTF_8).matches("(?s).*\"(beforeRestore|suspect)\".*"))
+  .map(it -> it.getKey().replaceFirst(".*/([^/]+/[^/]+)[.]json", "$1"))
+  .max(Comparator.comparing(it -> it.substring(it.indexOf('/'))));
+}
+
+public void lose(int number) {
         if (!files.isEmpty()) {
             lose(List.copyOf(files.keySet()).get(number % files.size()));
         }

@@ -10,7 +10,7 @@ public final class Purpose {
     /** The command that the operator runs, or runs next. */
     RestoreExecutor.Invocation invocation;
 
-    /** Whether the operator wants older data: a moment, an old file, or the last snapshot of a cluster that serves. */
+    /** Whether the operator wants older data: a moment, an old file, or a snapshot that the operator has named. */
     boolean goesBack;
 
     boolean acceptsSuspect;

@@ -66,7 +66,11 @@ public final class RestoreRun extends SimulatedPorts {
     /** See {@code Step.Kind#RESTORE}. */
     public static void begin(Simulation world, SimulatedInstance machine, int amount) {
         PointInTime until = amount % 4 == 3 ? world.moments.draw(world.random) : PointInTime.LATEST;
-        RestoreRun run = new RestoreRun(world, machine, new Purpose(request("latest", until, amount % 2 == 1, false)));
+        boolean replace = amount % 2 == 1;
+// Without a moment, an operator who wants to take a serving cluster back names its last snapshot.
+Optional<String> snapshot = world.store.lastSnapshot().filter(any -> replace && until.isLatest() && world.leader().isPresent());
+RestoreRun run = new RestoreRun(world, machine, new Purpose(request(snapshot.orElse("latest"), until, replace, false)));
+run.purpose.goesBack |= snapshot.isPresent();
         run.hasOldFile = true;
         run.stepsUntilKill = amount > 25 ? world.random.nextInt(MOST_STEPS) : -1;
         run.start();
@@ -186,10 +190,7 @@ public final class RestoreRun extends SimulatedPorts {
     /** Notes what the operator finds in the group while the command runs. */
     private void lookAround() {
         outOfReach.addAll(world.losses.outOfReachOf(machine));
-        boolean servesOrIsCorrupt = world.leader().isPresent()
-                || world.etcd.anyProcess(it -> world.api.database(it.disk).corrupt());
-        purpose.goesBack |=
-                !planned && purpose.advised == 0 && purpose.invocation.request().replace() && servesOrIsCorrupt;
+        
     }
 
     private void follow(Advised advised, boolean mayBeSuspect) {

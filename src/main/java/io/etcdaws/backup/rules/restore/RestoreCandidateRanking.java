@@ -201,15 +201,8 @@ public final class RestoreCandidateRanking {
                 .filter(it -> fitting.stream().limit(1).allMatch(it.version()::isOf))
                 .sorted(newestFirst.thenComparingInt(this::preference))
                 .toList();
-        Optional<RestoreCandidate> meant = intent instanceof RestoreIntent.Named named
-                ? Optional.of(named.data())
-                : sorted.stream()
-                        .filter(it -> intent instanceof RestoreIntent.LastSnapshot && it.kind() == Kind.SNAPSHOT)
-                        .findFirst();
-        if (meant.isEmpty()) {
-            return sorted;
-        }
-        RestoreCandidate first = meant.get();
+        if (!(intent instanceof RestoreIntent.Named named)) { return sorted; }
+RestoreCandidate first = named.data();
         Stream<RestoreCandidate> standIns =
                 sorted.stream().filter(it -> !it.equals(first) && it.isOfSameCluster(first) && !isNewer(it, first));
         return Stream.concat(Stream.of(first), standIns).toList();

@@ -26,7 +26,7 @@ public record RestoreConsent(RestoreRequest request, boolean asks, boolean goesB
     }
 
     /**
-     * Returns the consent of a command in the observed group. {@code --replace} means to go back in time only if the cluster serves, or if etcd has
+     * Returns the consent of a command in the observed group. With {@code --replace}, older data replaces a cluster that serves, or one in which etcd has
      * found that the data of a member is corrupt.
      *
      * @param wentBack whether an interrupted run of the same command went back in time. That run may have stopped the cluster
@@ -35,7 +35,7 @@ public record RestoreConsent(RestoreRequest request, boolean asks, boolean goesB
         boolean underWay = seen.tag().flatMap(ClusterTag::restore).isPresent();
         boolean hasCluster =
                 seen.clusters().serves() || UnreadNodeDataRules.hasCorruptMember(seen) || (wentBack && underWay);
-        return new RestoreConsent(request, asks, request.replace() && hasCluster);
+        return new RestoreConsent(request, asks, request.replace() && hasCluster && !request.wantsNewest());
     }
 
     public boolean accept(DataLoss.Need need) {
@@ -69,12 +69,12 @@ public record RestoreConsent(RestoreRequest request, boolean asks, boolean goesB
 
     /** Returns whether the command asks for other data than the group's latest. */
     public boolean wantOlderData() {
-        return !request.isLatest() || !request.until().isLatest() || goesBack;
+        return !request.wantsNewest() || goesBack;
     }
 
     /**
-     * Returns the command to advise for a later run. A plain {@code latest} loses {@code --replace}, which would go back in time if the cluster
-     * serves by then.
+     * Returns the command to advise for a later run. A plain {@code latest} loses {@code --replace}, so that no advice
+     * for other data replaces a cluster that serves by then.
      */
     public RestoreRequest again() {
         return request.replacing(request.replace() && wantOlderData());

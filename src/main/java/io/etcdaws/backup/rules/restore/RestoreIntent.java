@@ -13,8 +13,7 @@ public sealed interface RestoreIntent {
     /** Asks for the newest data on the nodes or in the backup. */
     record Latest(RestoreConsent consent) implements RestoreIntent {}
 
-    /** Asks for the last snapshot of a cluster that serves. The changes after that snapshot are left out, because they contain the mistake to undo. */
-    record LastSnapshot(RestoreConsent consent) implements RestoreIntent {}
+    
 
     /** Asks for the data at a revision, or at a time whose revision is known. */
     record AtMoment(PointInTime until, RestoreConsent consent) implements RestoreIntent {}
@@ -29,10 +28,7 @@ public sealed interface RestoreIntent {
 
     /** Returns the intent of a command whose source is {@code latest} or the URL of a backup. */
     static RestoreIntent of(PointInTime until, RestoreConsent consent) {
-        if (!until.isLatest()) {
-            return new AtMoment(until, consent);
-        }
-        return consent.goesBack() ? new LastSnapshot(consent) : new Latest(consent);
+        return until.isLatest() ? new Latest(consent) : new AtMoment(until, consent);
     }
 
     /** Returns the intent with which a reader of the backup finds the snapshots for a moment. */

@@ -88,7 +88,7 @@ record RestoreRefusalFormatter(RestoreSelection selection, RestoreCandidateRanki
 
     /**
      * Returns whether the advice should repeat the command with an accepted loss instead of naming this data. That command gives this data now, and
-     * other data may be better later: a fault may pass, or the node may lose writes. With {@code --replace}, the command could go back in time, so it
+     * other data may be better later: a fault may pass, or the node may lose writes. With {@code --replace}, the command would also give up unread nodes, so it
      * is not advised.
      */
     private boolean isBestThatCanBeRead(RestoreCandidate data) {

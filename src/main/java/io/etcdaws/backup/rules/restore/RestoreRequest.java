@@ -100,7 +100,10 @@ public record RestoreRequest(
         return source() instanceof DataName.Latest;
     }
 
-    public String verb() {
+    /** Returns whether the request asks for the group's newest data. No option and no state of the group gives it another meaning. */
+public boolean wantsNewest() { return isLatest() && until().isLatest(); }
+
+public String verb() {
         return exportTo.isPresent() ? "export" : "restore";
     }
 

@@ -148,20 +148,18 @@ public record UnreadNodeDataRules(RestoreCandidateRanking ranking, Observation s
                 ? Stream.of(DataLoss.distrusted(
                         Need.NOTHING,
                         "etcd has the alarm CORRUPT, so this may be the corrupt copy",
-                        Fix.of(
-                                "to go back to the latest snapshot instead, which loses the writes after it, run",
-                                toLastSnapshot().commandLine())))
+                        toLastSnapshot()))
                 : Stream.empty();
     }
 
-    private RestoreRequest toLastSnapshot() {
-        DataName snapshot = new RestoreCandidateRanking(
-                        new RestoreIntent.LastSnapshot(ranking.intent().consent()), ranking.inventory())
-                .firstSnapshot()
-                .map(it -> DataName.parse(it.name()))
-                .orElse(DataName.LATEST);
-        return ranking.intent().consent().request().plainRestoreOf(snapshot).replacing(true);
-    }
+    private Fix toLastSnapshot() {
+RestoreRequest request = ranking.intent().consent().request();
+return new RestoreCandidateRanking(RestoreIntent.plainLatest(), ranking.inventory()).snapshots().stream()
+ .filter(it -> it.kind() == Kind.SNAPSHOT).findFirst()
+ .map(it -> Fix.of("to go back to the latest snapshot instead, which loses the writes after it, run",
+   request.plainRestoreOf(DataName.parse(it.name())).replacing(true).commandLine()))
+ .orElse(Fix.NONE);
+}
 
     /** Returns the instances with unread data that could still start it. Nodes that have given up their data for an earlier restore are left out. */
     List<Instance> unfenced(RestoreCandidate data) {

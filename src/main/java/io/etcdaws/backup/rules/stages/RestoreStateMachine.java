@@ -261,17 +261,15 @@ public record RestoreStateMachine(RestoreRequest request, RestoreRequestIdentity
     }
 
     private RestoreStep beginning(RestoreDiskState disk, Observation seen) {
-        return obstacle(seen).or(() -> otherMeaning(disk, seen)).orElseGet(RestoreStep.Begin::new);
+        // A cluster with quorum has its newest data already. But once the tag names a restore, only a restore lets the group go on.
+boolean isNeedless = request.wantsNewest() && ClusterFinder.findApartFromAlarm(seen).serves() && seen.tag().flatMap(ClusterTag::restore).isEmpty();
+return obstacle(seen, request.replace() && !isNeedless).or(() -> otherMeaning(disk, seen)).orElseGet(RestoreStep.Begin::new);
     }
 
-    private Optional<RestoreStep> obstacle(Observation seen) {
-        return RestoringNodeRules.whyNotBegin(seen, request.replace()).map(it -> new RestoreStep.Refuse(it.problem()));
+    private static Optional<RestoreStep> obstacle(Observation seen, boolean replaces) { return RestoringNodeRules.whyNotBegin(seen, replaces).map(it -> new RestoreStep.Refuse(it.problem()));
     }
 
-    /**
-     * Refuses a command that may repeat an interrupted one, but means other data now. A relative time moves, and {@code latest --replace} goes back
-     * in time only while a cluster serves.
-     */
+    /** Refuses a command that may repeat an interrupted one, but means other data now, because a relative time moves. */
     private Optional<RestoreStep> otherMeaning(RestoreDiskState disk, Observation seen) {
         RestoreRequestIdentity earlier =
                 disk.record().flatMap(it -> knownRequest(it, seen)).orElse(null);
@@ -279,11 +277,8 @@ public record RestoreStateMachine(RestoreRequest request, RestoreRequestIdentity
             boolean wasInterrupted = disk.damaged()
                     || disk.record().isPresent()
                     || restoreHere(seen).isPresent();
-            boolean mayHaveGoneBack = request.replace()
-                    && identity.exact().equals(RequestedData.LATEST)
-                    && restoreHere(seen).stream().allMatch(ClusterTag.PendingRestore::replace)
-                    && !namesTaggedData(seen);
-            return wasInterrupted && (!identity.hasExactTimes() || mayHaveGoneBack)
+            
+            return wasInterrupted && !identity.hasExactTimes()
                     ? Optional.of(refuseWithoutRecord(seen))
                     : Optional.empty();
         }
@@ -369,7 +364,7 @@ public record RestoreStateMachine(RestoreRequest request, RestoreRequestIdentity
     }
 
     private RestoreStep claimAgain(RestoreClaim claim, Observation seen) {
-        return obstacle(seen).orElseGet(() -> new RestoreStep.ClaimAgain(claim, FOR_TAG));
+        return obstacle(seen, request.replace()).orElseGet(() -> new RestoreStep.ClaimAgain(claim, FOR_TAG));
     }
 
     private RestoreStep cancelUnlessReplacing(RestoreRecord record, RestoreClaim claim, Observation seen) {
@@ -380,7 +375,7 @@ public record RestoreStateMachine(RestoreRequest request, RestoreRequestIdentity
         Problem why = serving.isPresent()
                 ? Problem.of(
                         ProblemText.of("this restore was cancelled, because the group's cluster serves with quorum")
-                                .plus(new AddOption(". To go back in time and lose all later writes, add --replace")))
+                                .plus(new AddOption(". To go back in time and lose all later writes, name the snapshot, time or revision, and add --replace")))
                 : new Problem(
                         "this restore was cancelled, because the group's tag no longer names it. This node sees no cluster that serves,"
                                 + " but another node may have seen one. Only --replace restores over such a cluster",

@@ -49,7 +49,7 @@ public class RestoreSelectionGrowthTest {
         CALLS.set(0);
         for (RestoreIntent intent : List.of(
                 RestoreIntent.plainLatest(),
-                new RestoreIntent.LastSnapshot(consent),
+                
                 RestoreIntent.at(PointInTime.atRevision(5L * snapshots)),
                 RestoreIntent.at(PointInTime.endOf(Samples.CLUSTER)),
                 new RestoreIntent.Named(
