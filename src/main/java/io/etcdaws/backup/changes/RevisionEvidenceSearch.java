@@ -30,7 +30,8 @@ final class RevisionEvidenceSearch {
     private final Instant time;
     private final List<ChangeFileName> names = new ArrayList<>();
     private final List<RevisionTimeEvidence> found = new ArrayList<>();
-    private final List<RevisionTimeEvidence> ofEarlierVersion = new ArrayList<>();
+    private final List<RevisionTimeEvidence> reads = new ArrayList<>();
+private final List<RevisionTimeEvidence> ofEarlierVersion = new ArrayList<>();
     private final Map<ChangeFileName, String> obstacles = new LinkedHashMap<>();
 
     /** What concerns all files. */
@@ -61,7 +62,10 @@ final class RevisionEvidenceSearch {
         return found;
     }
 
-    /** Whether no file ends after the time, so that the next one may prove it. */
+    /** Returns the part of the evidence that reads through a quorum have given. */
+List<RevisionTimeEvidence> reads() { return reads; }
+
+/** Whether no file ends after the time, so that the next one may prove it. */
     boolean endsBefore() {
         return laterNames == 0;
     }
@@ -134,7 +138,8 @@ final class RevisionEvidenceSearch {
         }
         nearest.last.ifPresent(nearest.kept::add);
         List<RevisionTimeEvidence> seen = List.copyOf(nearest.kept);
-        nearest.times.ifPresentOrElse(it -> found.addAll(it.evidence(seen)), () -> ofEarlierVersion.addAll(seen));
+        nearest.times.ifPresent(it -> reads.addAll(it.evidence(List.of())));
+nearest.times.ifPresentOrElse(it -> found.addAll(it.evidence(seen)), () -> ofEarlierVersion.addAll(seen));
         nearest.times
                 .map(ChangeFileTimeBounds::storeAhead)
                 .filter(ahead -> !ahead.isZero())

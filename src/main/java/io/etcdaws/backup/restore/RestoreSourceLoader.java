@@ -1,5 +1,6 @@
 package io.etcdaws.backup.restore;
 
+import io.etcdaws.backup.rules.TimeProof;
 import io.etcdaws.backup.BackupInventoryBuilder;
 import io.etcdaws.backup.BackupReader;
 import io.etcdaws.backup.changes.FetchedChanges;
@@ -328,7 +329,6 @@ final class RestoreSourceLoader {
     /** The same for a restore, which also gives up the later changes in the group's backup. */
     List<String> lines(long revision, Optional<LaterRecording> recorded) throws CommandFailedException, IOException {
         AuthChangeRanking data = chosen();
-        return Stream.concat(choice().lines(data.data().at(revision), recorded).stream(), data.warnings().stream())
-                .toList();
+        return Stream.of(intent.until().proof().map(TimeProof::line).stream(), choice().lines(data.data().at(revision), recorded).stream(), data.warnings().stream()).flatMap(it -> it).toList();
     }
 }

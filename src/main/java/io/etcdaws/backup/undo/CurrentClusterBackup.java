@@ -1,5 +1,6 @@
 package io.etcdaws.backup.undo;
 
+import io.etcdaws.backup.rules.TimeProof;
 import io.etcdaws.backup.BackupReader;
 import io.etcdaws.backup.changes.RevisionAtTimeFinder;
 import io.etcdaws.backup.rules.ChangeFileName;
@@ -30,7 +31,7 @@ public record CurrentClusterBackup(BackupReader all, ClusterId cluster) {
     }
 
     /** The revision at a time, for an undo. A quorum has confirmed the present one since {@code now}. */
-    public long revisionAt(Instant time, Instant now, long present, Duration patience, Consumer<String> progress)
+    public TimeProof revisionAt(Instant time, Instant now, long present, Duration patience, Consumer<String> progress)
             throws IOException, CommandFailedException {
         Optional<ChangeFileName> lost = changes()
                 .firstAfter(present)
@@ -47,8 +48,7 @@ public record CurrentClusterBackup(BackupReader all, ClusterId cluster) {
         try {
             return all.finder(cluster, now, Optional.of(present))
                     .prove(time, patience, progress)
-                    .revision()
-                    .orElseThrow();
+                    .proof().orElseThrow();
         } catch (RevisionAtTimeFinder.Unproven e) {
             throw new CommandFailedException(
                     ExitCode.REFUSED,

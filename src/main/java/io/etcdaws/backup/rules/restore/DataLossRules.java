@@ -1,5 +1,6 @@
 package io.etcdaws.backup.rules.restore;
 
+import io.etcdaws.backup.rules.TimeProof;
 import io.etcdaws.backup.rules.ChangeFileName;
 import io.etcdaws.backup.rules.DataStateVersion;
 import io.etcdaws.backup.rules.SnapshotProvenance;
@@ -260,8 +261,8 @@ final class DataLossRules {
     private Stream<DataLoss> doubts(RestoreCandidate data) {
         List<DataLoss> doubts = new ArrayList<>();
         intent.until().warning().map(it -> DataLoss.unread(Need.NOTHING, it)).ifPresent(doubts::add);
-        if (inventory.isSuspect(data)) {
-            doubts.add(DataLoss.distrusted(
+        nearTheTime().ifPresent(doubts::add);
+if (inventory.isSuspect(data)) { doubts.add(DataLoss.distrusted(
                     Need.NOTHING,
                     (data.isOnNode() ? "this data" : "this snapshot") + " is suspect, because "
                             + inventory.whySuspect(data)));
@@ -285,7 +286,13 @@ final class DataLossRules {
         return doubts.stream();
     }
 
-    private Optional<DataLoss> laterSuspect(RestoreCandidate data) {
+    private Optional<DataLoss> nearTheTime() {
+PointInTime until = intent.until();
+return until.proof().flatMap(proof -> proof.doubt().map(text -> DataLoss.unread(Need.NOTHING, text,
+ TimeProof.toInclude(intent.consent().request().at(PointInTime.atRevision(proof.including(), until.cluster().orElseThrow())).commandLine()))));
+}
+
+private Optional<DataLoss> laterSuspect(RestoreCandidate data) {
         return inventory
                 .all(RestoreCandidate.class)
                 .filter(it -> inventory.isSuspect(it) && intent.until().includes(it) && ranking.isNewer(it, data))

@@ -1,5 +1,6 @@
 package io.etcdaws.backup.rules.restore;
 
+import io.etcdaws.backup.rules.TimeProof;
 import io.etcdaws.backup.rules.DataStateVersion;
 import io.etcdaws.model.etcd.ClusterId;
 import java.time.Instant;
@@ -15,19 +16,19 @@ import java.util.stream.Collectors;
  *
  * @param cluster the cluster that served at the time, or that the operator has named with the revision
  * @param later the snapshots that were saved after the time. One with the same revision may have other users
- * @param exact false if the revision is only that of the last snapshot before the time
+ * @param proof what proves the revision of the time. It is empty if the revision is only that of the last snapshot before the time
  */
 public record PointInTime(
         Optional<Instant> time,
         OptionalLong revision,
         Optional<ClusterId> cluster,
         Set<DataStateVersion> later,
-        boolean exact) {
+        Optional<TimeProof> proof) {
 
     public static final PointInTime LATEST = new PointInTime(Optional.empty(), OptionalLong.empty());
 
     public PointInTime(Optional<Instant> time, OptionalLong revision) {
-        this(time, revision, Optional.empty(), Set.of(), true);
+        this(time, revision, Optional.empty(), Set.of(), Optional.empty());
     }
 
     public static PointInTime at(Instant time) {
@@ -39,26 +40,29 @@ public record PointInTime(
     }
 
     public static PointInTime atRevision(long revision, ClusterId cluster) {
-        return new PointInTime(Optional.empty(), OptionalLong.of(revision), Optional.of(cluster), Set.of(), true);
+        return new PointInTime(Optional.empty(), OptionalLong.of(revision), Optional.of(cluster), Set.of(), Optional.empty());
     }
 
     /** Returns the moment of a cluster's last data. No command-line option can name this moment. */
     public static PointInTime endOf(ClusterId cluster) {
-        return new PointInTime(Optional.empty(), OptionalLong.empty(), Optional.of(cluster), Set.of(), true);
+        return new PointInTime(Optional.empty(), OptionalLong.empty(), Optional.of(cluster), Set.of(), Optional.empty());
     }
 
     /** Returns the moment that advice uses for the data. It names the cluster, because another cluster with the same revision may appear later. */
     public static PointInTime of(DataStateVersion data) {
-        return new PointInTime(Optional.empty(), OptionalLong.of(data.revision()), data.cluster(), Set.of(), true);
+        return new PointInTime(Optional.empty(), OptionalLong.of(data.revision()), data.cluster(), Set.of(), Optional.empty());
     }
 
-    public static PointInTime proven(Instant time, ClusterId cluster, long revision, Set<DataStateVersion> later) {
-        return new PointInTime(Optional.of(time), OptionalLong.of(revision), Optional.of(cluster), later, true);
-    }
+    public static PointInTime proven(TimeProof proof, ClusterId cluster, Set<DataStateVersion> later) {
+return new PointInTime(Optional.of(proof.time()), OptionalLong.of(proof.revision()), Optional.of(cluster), later, Optional.of(proof));
+}
+
+/** Returns false if the last snapshot before the time stands in for the time itself. */
+public boolean exact() { return time.isEmpty() || revision.isEmpty() || proof.isPresent(); }
 
     /** Returns the plan's warning if the last snapshot before the time stands in for the time itself, or empty otherwise. */
     public Optional<String> warning() {
-        if (exact) {
+        if (exact()) {
             return Optional.empty();
         }
         return time.map(it -> "its cluster has no recorded changes, so this is the last snapshot before " + it

@@ -55,7 +55,7 @@ public final class SnapshotAtTimeRules {
                 .filter(last -> later.stream().anyMatch(it -> showsSameCluster(it, last, time, recordedSince))
                         || !mayBeFollowedByRecording(last, later, recordedSince))
                 .map(last -> new PointInTime(
-                        Optional.of(time), OptionalLong.of(last.revision()), last.cluster(), later, false));
+                        Optional.of(time), OptionalLong.of(last.revision()), last.cluster(), later, Optional.empty()));
     }
 
     /**

@@ -11,6 +11,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.etcdaws.backup.rules.TimeProof;
 import io.etcdaws.Samples;
 import io.etcdaws.backup.restore.Advised;
 import io.etcdaws.backup.rules.DataStateVersion;
@@ -355,7 +356,7 @@ class RestoreSelectionTest {
         RestoreCandidate base = snapshot(9);
         DataStateVersion later = snapshot(26).version();
         RestoreCandidate replayed = continued(base, 26, later.at());
-        until = PointInTime.proven(later.at().minusMillis(1), CLUSTER, 26, Set.of(later));
+        until = PointInTime.proven(new TimeProof(later.at().minusMillis(1), 26, Optional.empty(), 26), CLUSTER, Set.of(later));
 
         assertRestores(replayed);
     }
@@ -691,7 +692,7 @@ class RestoreSelectionTest {
                 OptionalLong.of(10),
                 Optional.of(CLUSTER),
                 Set.of(),
-                false);
+                Optional.empty());
         acceptsLoss = true;
         return last;
     }
