@@ -260,7 +260,7 @@ final class FirstGroupLife {
         second.machine().periodic().disable();
         second.machine().periodic().kill();
         String snapshot = first.run("snapshot", "list").succeeded().split(" ", 2)[0];
-Processes.Running restore = first.start("snapshot", "restore", snapshot, "--replace", "--yes");
+        Processes.Running restore = first.start("snapshot", "restore", snapshot, "--replace", "--yes");
         Awaitility.await("the tag of the restore")
                 .failFast(() -> assertRuns(restore))
                 .until(() -> group.cloud().tags().toString().contains("replacing "));

@@ -1,8 +1,8 @@
 package io.etcdaws.backup.changes;
 
-import io.etcdaws.backup.rules.TimeProof;
 import io.etcdaws.backup.rules.DataStateVersion;
 import io.etcdaws.backup.rules.RevisionAtTimeRules;
+import io.etcdaws.backup.rules.TimeProof;
 import io.etcdaws.backup.rules.restore.PointInTime;
 import io.etcdaws.backup.snapshot.ChangeFileDirectory;
 import io.etcdaws.backup.snapshot.Snapshot;
@@ -68,7 +68,8 @@ public record RevisionAtTimeFinder(
     /** Of one cluster, the last proven moment "before" a time that is not proven, or else the first one "after" it. */
     public record Nearest(String side, PointInTime point) {}
 
-    private record OfCluster(ClusterId id, RevisionAtTimeRules proof, RevisionEvidenceSearch search, List<RevisionTimeEvidence> reads) {}
+    private record OfCluster(
+            ClusterId id, RevisionAtTimeRules proof, RevisionEvidenceSearch search, List<RevisionTimeEvidence> reads) {}
 
     /** Waits that long for evidence that may still be saved. */
     public PointInTime prove(Instant time, Duration patience, Consumer<String> progress) throws Unproven {
@@ -84,7 +85,7 @@ public record RevisionAtTimeFinder(
                     all.stream().filter(it -> it.proof().revision().isPresent()).toList();
             if (proven.size() == 1) {
                 OfCluster found = proven.get(0);
-return PointInTime.proven(TimeProof.of(found.proof(), found.reads()), found.id(), savedAfter(time));
+                return PointInTime.proven(TimeProof.of(found.proof(), found.reads()), found.id(), savedAfter(time));
             }
             if (proven.size() > 1) {
                 throw unproven(time, "several clusters served then", proven, 0);
@@ -121,9 +122,14 @@ return PointInTime.proven(TimeProof.of(found.proof(), found.reads()), found.id()
                 .orElse(0L);
         RevisionEvidenceSearch search = new RevisionEvidenceSearch(store.changesOf(cluster), time, reached);
         present(cluster).ifPresent(revision -> evidence.add(RevisionTimeEvidence.notPassed(revision, now)));
-List<RevisionTimeEvidence> reads = Stream.concat(evidence.stream(), search.reads().stream()).toList();
-evidence.addAll(search.evidence());
-return new OfCluster(cluster, RevisionAtTimeRules.of(time, evidence, now), search, RevisionAtTimeRules.of(time, reads, now).evidence());
+        List<RevisionTimeEvidence> reads =
+                Stream.concat(evidence.stream(), search.reads().stream()).toList();
+        evidence.addAll(search.evidence());
+        return new OfCluster(
+                cluster,
+                RevisionAtTimeRules.of(time, evidence, now),
+                search,
+                RevisionAtTimeRules.of(time, reads, now).evidence());
     }
 
     private Optional<Long> present(ClusterId cluster) {

@@ -31,7 +31,7 @@ final class RevisionEvidenceSearch {
     private final List<ChangeFileName> names = new ArrayList<>();
     private final List<RevisionTimeEvidence> found = new ArrayList<>();
     private final List<RevisionTimeEvidence> reads = new ArrayList<>();
-private final List<RevisionTimeEvidence> ofEarlierVersion = new ArrayList<>();
+    private final List<RevisionTimeEvidence> ofEarlierVersion = new ArrayList<>();
     private final Map<ChangeFileName, String> obstacles = new LinkedHashMap<>();
 
     /** What concerns all files. */
@@ -63,9 +63,11 @@ private final List<RevisionTimeEvidence> ofEarlierVersion = new ArrayList<>();
     }
 
     /** Returns the part of the evidence that reads through a quorum have given. */
-List<RevisionTimeEvidence> reads() { return reads; }
+    List<RevisionTimeEvidence> reads() {
+        return reads;
+    }
 
-/** Whether no file ends after the time, so that the next one may prove it. */
+    /** Whether no file ends after the time, so that the next one may prove it. */
     boolean endsBefore() {
         return laterNames == 0;
     }
@@ -139,7 +141,7 @@ List<RevisionTimeEvidence> reads() { return reads; }
         nearest.last.ifPresent(nearest.kept::add);
         List<RevisionTimeEvidence> seen = List.copyOf(nearest.kept);
         nearest.times.ifPresent(it -> reads.addAll(it.evidence(List.of())));
-nearest.times.ifPresentOrElse(it -> found.addAll(it.evidence(seen)), () -> ofEarlierVersion.addAll(seen));
+        nearest.times.ifPresentOrElse(it -> found.addAll(it.evidence(seen)), () -> ofEarlierVersion.addAll(seen));
         nearest.times
                 .map(ChangeFileTimeBounds::storeAhead)
                 .filter(ahead -> !ahead.isZero())

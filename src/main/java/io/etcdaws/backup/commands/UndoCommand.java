@@ -1,13 +1,13 @@
 package io.etcdaws.backup.commands;
 
-import io.etcdaws.backup.rules.TimeProof;
-import io.etcdaws.backup.rules.undo.UndoCommandLine;
 import io.etcdaws.backup.changes.RevisionAtTimeFinder;
 import io.etcdaws.backup.namespace.NamespaceDifference;
 import io.etcdaws.backup.ports.BackupAccess;
+import io.etcdaws.backup.rules.TimeProof;
 import io.etcdaws.backup.rules.namespace.NamespaceKeys;
 import io.etcdaws.backup.rules.undo.KeySelection;
 import io.etcdaws.backup.rules.undo.KeySet;
+import io.etcdaws.backup.rules.undo.UndoCommandLine;
 import io.etcdaws.backup.undo.CurrentClusterBackup;
 import io.etcdaws.backup.undo.KeyDifference;
 import io.etcdaws.backup.undo.KeysAtRevision;
@@ -115,25 +115,35 @@ public final class UndoCommand implements MutatingCommand<UndoPlan> {
         parsedCommandLine.value(AT).flatMap(UserTime::explanation).ifPresent(it -> session.say("--at " + it));
         KeyHistorySources sources = KeyHistorySources.open(session);
         KeySpace etcd = sources.requireEtcd();
-Instant now = Threads.wallClock();
-long present = etcd.revision();
+        Instant now = Threads.wallClock();
+        long present = etcd.revision();
         if (time.isEmpty()) {
- Optional<Long> revision = parsedCommandLine.value(REVISION);
- if (revision.orElse(present) > present) { throw new UsageException("--revision: etcd is only at revision " + present); }
- return compareWith(revision, present, sources, session);
-}
-TimeProof proof = requireBackup(sources).revisionAt(time.get(), now, present, RevisionAtTimeFinder.FOR_THE_RECORDER, session::say);
-return new UndoPlanForTime(compareWith(Optional.of(proof.revision()), present, sources, session), proof,
- new UndoCommandLine(keys, Optional.of(proof.including()), parsedCommandLine.has(DELETE_NEW), parsedCommandLine.has(CommonOptions.DRY_RUN)));
-}
+            Optional<Long> revision = parsedCommandLine.value(REVISION);
+            if (revision.orElse(present) > present) {
+                throw new UsageException("--revision: etcd is only at revision " + present);
+            }
+            return compareWith(revision, present, sources, session);
+        }
+        TimeProof proof = requireBackup(sources)
+                .revisionAt(time.get(), now, present, RevisionAtTimeFinder.FOR_THE_RECORDER, session::say);
+        return new UndoPlanForTime(
+                compareWith(Optional.of(proof.revision()), present, sources, session),
+                proof,
+                new UndoCommandLine(
+                        keys,
+                        Optional.of(proof.including()),
+                        parsedCommandLine.has(DELETE_NEW),
+                        parsedCommandLine.has(CommonOptions.DRY_RUN)));
+    }
 
-/** Without a revision, a namespace is compared with its state before its deletion. */
-private static UndoPlan compareWith(Optional<Long> revision, long present, KeyHistorySources sources, CommandSession session)
- throws CommandFailedException, CredentialsException, IOException, UsageException {
-ParsedCommandLine parsedCommandLine = session.invocation();
-KeySet keys = KeySelectionOptions.keys(parsedCommandLine);
-KeySpace etcd = sources.requireEtcd();
-        
+    /** Without a revision, a namespace is compared with its state before its deletion. */
+    private static UndoPlan compareWith(
+            Optional<Long> revision, long present, KeyHistorySources sources, CommandSession session)
+            throws CommandFailedException, CredentialsException, IOException, UsageException {
+        ParsedCommandLine parsedCommandLine = session.invocation();
+        KeySet keys = KeySelectionOptions.keys(parsedCommandLine);
+        KeySpace etcd = sources.requireEtcd();
+
         if (keys instanceof NamespaceKeys namespace) {
             KeysAtRevision.Reader reader =
                     new KeysAtRevision.Reader(etcd, sources.backup(), namespace, sources.scratch(), session::say);

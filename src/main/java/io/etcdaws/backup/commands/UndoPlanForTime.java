@@ -1,15 +1,15 @@
 package io.etcdaws.backup.commands;
 
-import java.util.ArrayList;
-import io.etcdaws.platform.CommandFailedException;
-import io.etcdaws.platform.cli.CommandReport;
-import java.util.function.Consumer;
-import io.etcdaws.model.advice.Fix;
 import com.google.gson.JsonObject;
-import java.util.List;
-import java.util.Optional;
 import io.etcdaws.backup.rules.TimeProof;
 import io.etcdaws.backup.rules.undo.UndoCommandLine;
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.platform.CommandFailedException;
+import io.etcdaws.platform.cli.CommandReport;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * Adds to the plan of an undo what is proven about its time.
@@ -21,7 +21,10 @@ record UndoPlanForTime(UndoPlan plan, TimeProof proof, UndoCommandLine including
     public CommandReport describe() {
         CommandReport report = plan.describe();
         List<String> lines = new ArrayList<>(List.of(report.text().stripTrailing(), proof.line() + "."));
-        proof.doubt().ifPresent(it -> lines.addAll(Fix.of("Note that " + it).then(TimeProof.toInclude(including)).lines()));
+        proof.doubt()
+                .ifPresent(it -> lines.addAll(Fix.of("Note that " + it)
+                        .then(TimeProof.toInclude(including))
+                        .lines()));
         return CommandReport.of(lines, withProof(report));
     }
 

@@ -44,9 +44,7 @@ record RestoreFencer(
                             .and("If AWS has applied the tag nevertheless, the group waits for this restore")
                             .then(Fix.of(
                                     "finish the restore",
-                                    new RestoreConsent(request, false, record.wentBackFor(request))
-                                            .again()
-                                            .commandLine())));
+                                    RestoreConsent.unattended(request).again().commandLine())));
         }
     }
 
@@ -100,8 +98,7 @@ record RestoreFencer(
         } catch (IOException e) {
             String why = "cannot tell whether the old data of this node has later writes than the plan showed: "
                     + FileErrors.describe(e);
-            RestoreConsent consent =
-                    new RestoreConsent(stateMachine.request(), false, record.wentBackFor(stateMachine.request()));
+            RestoreConsent consent = RestoreConsent.unattended(stateMachine.request());
             if (!consent.giveUpUnreadData()) {
                 throw new CommandFailedException(
                         ExitCode.PEERS_FILE,

@@ -47,14 +47,7 @@ record RestorePlanner(
 
     Chosen choose(Observation seen) throws CommandFailedException, IOException {
         RestoreSourceResolver resolver = new RestoreSourceResolver(ports, workspace, invocation);
-        RestoreConsent consent = RestoreConsent.in(
-                        seen,
-                        invocation.request(),
-                        !invocation.confirmed(),
-                        data.traces(seen, ports.machine())
-                                .record()
-                                .filter(it -> it.wentBackFor(invocation.request()))
-                                .isPresent())
+        RestoreConsent consent = RestoreConsent.in(seen, invocation.request(), !invocation.confirmed())
                 .automatic(gate.isAutomatic());
         NodeDataFinder nodes = ports.operator()
                 .progress("Examining the data of the nodes")

@@ -1,10 +1,10 @@
 package io.etcdaws.backup.restore;
 
-import io.etcdaws.backup.rules.TimeProof;
 import io.etcdaws.backup.BackupInventoryBuilder;
 import io.etcdaws.backup.BackupReader;
 import io.etcdaws.backup.changes.FetchedChanges;
 import io.etcdaws.backup.ports.RestorePorts;
+import io.etcdaws.backup.rules.TimeProof;
 import io.etcdaws.backup.rules.restore.AuthChangeRanking;
 import io.etcdaws.backup.rules.restore.DataName;
 import io.etcdaws.backup.rules.restore.InventoryEntry;
@@ -329,6 +329,11 @@ final class RestoreSourceLoader {
     /** The same for a restore, which also gives up the later changes in the group's backup. */
     List<String> lines(long revision, Optional<LaterRecording> recorded) throws CommandFailedException, IOException {
         AuthChangeRanking data = chosen();
-        return Stream.of(intent.until().proof().map(TimeProof::line).stream(), choice().lines(data.data().at(revision), recorded).stream(), data.warnings().stream()).flatMap(it -> it).toList();
+        return Stream.of(
+                        intent.until().proof().map(TimeProof::line).stream(),
+                        choice().lines(data.data().at(revision), recorded).stream(),
+                        data.warnings().stream())
+                .flatMap(it -> it)
+                .toList();
     }
 }

@@ -1,14 +1,14 @@
 package io.etcdaws.backup.rules;
 
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.ShellCommand;
+import io.etcdaws.model.etcd.RevisionTimeEvidence;
+import io.etcdaws.model.etcd.RevisionTimeEvidence.Side;
+import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
-import io.etcdaws.model.advice.Fix;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import io.etcdaws.model.etcd.RevisionTimeEvidence;
-import io.etcdaws.model.advice.ShellCommand;
-import io.etcdaws.model.etcd.RevisionTimeEvidence.Side;
 
 /**
  * Says what reads through a quorum prove about the revision that was chosen for a time. The recorder dates a change when its member sends it, and a
@@ -21,12 +21,15 @@ public record TimeProof(Instant time, long revision, Optional<Instant> completeU
     /** {@code reads} is the part of the evidence that reads through a quorum have given. */
     public static TimeProof of(RevisionAtTimeRules found, List<RevisionTimeEvidence> reads) {
         long revision = found.revision().orElseThrow();
-        List<RevisionTimeEvidence> bounds = reads.stream().filter(it -> it.side() == Side.NOT_PASSED).toList();
+        List<RevisionTimeEvidence> bounds =
+                reads.stream().filter(it -> it.side() == Side.NOT_PASSED).toList();
         long including = bounds.stream()
                 .filter(it -> it.holdsAt(found.time()) && it.revision() >= revision)
                 .mapToLong(RevisionTimeEvidence::revision)
                 .min()
-                .orElseGet(() -> found.evidence().stream().mapToLong(RevisionTimeEvidence::revision).reduce(revision + 1, Math::max));
+                .orElseGet(() -> found.evidence().stream()
+                        .mapToLong(RevisionTimeEvidence::revision)
+                        .reduce(revision + 1, Math::max));
         Optional<Instant> completeUntil = including == revision
                 ? Optional.of(found.time())
                 : bounds.stream()
@@ -39,14 +42,19 @@ public record TimeProof(Instant time, long revision, Optional<Instant> completeU
     /** Returns the line of a plan that states the proven moment. */
     public String line() {
         return completeUntil
-                .map(it -> "Revision " + revision + " is proven to have all writes up to " + it.truncatedTo(ChronoUnit.MILLIS))
+                .map(it -> "Revision " + revision + " is proven to have all writes up to "
+                        + it.truncatedTo(ChronoUnit.MILLIS))
                 .orElse("No read through a quorum proves up to which time revision " + revision + " has all writes");
     }
 
     /** Returns the writes near the time that are left out, as a sentence that begins in lower case, or empty if none can be. */
     public Optional<String> doubt() {
-        String later = including == revision + 1 ? "revision " + including + " is" : "revisions " + (revision + 1) + " to " + including + " are";
-        return Optional.of(later + " left out, but may have been acknowledged just before " + time.truncatedTo(ChronoUnit.MILLIS)).filter(any -> including > revision);
+        String later = including == revision + 1
+                ? "revision " + including + " is"
+                : "revisions " + (revision + 1) + " to " + including + " are";
+        return Optional.of(later + " left out, but may have been acknowledged just before "
+                        + time.truncatedTo(ChronoUnit.MILLIS))
+                .filter(any -> including > revision);
     }
 
     /** Returns the advice for a {@link #doubt}, given the command for the revision {@link #including}. */

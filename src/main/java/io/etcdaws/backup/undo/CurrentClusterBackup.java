@@ -1,9 +1,9 @@
 package io.etcdaws.backup.undo;
 
-import io.etcdaws.backup.rules.TimeProof;
 import io.etcdaws.backup.BackupReader;
 import io.etcdaws.backup.changes.RevisionAtTimeFinder;
 import io.etcdaws.backup.rules.ChangeFileName;
+import io.etcdaws.backup.rules.TimeProof;
 import io.etcdaws.backup.rules.restore.PointInTime;
 import io.etcdaws.backup.rules.restore.RestoreRequest;
 import io.etcdaws.backup.snapshot.ChangeFileDirectory;
@@ -48,7 +48,8 @@ public record CurrentClusterBackup(BackupReader all, ClusterId cluster) {
         try {
             return all.finder(cluster, now, Optional.of(present))
                     .prove(time, patience, progress)
-                    .proof().orElseThrow();
+                    .proof()
+                    .orElseThrow();
         } catch (RevisionAtTimeFinder.Unproven e) {
             throw new CommandFailedException(
                     ExitCode.REFUSED,

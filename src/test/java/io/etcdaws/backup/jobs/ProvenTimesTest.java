@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.etcdaws.backup.rules.TimeProof;
 import io.etcdaws.backup.changes.RevisionAtTimeFinder;
 import io.etcdaws.backup.jobs.RecordingCluster.Program;
+import io.etcdaws.backup.rules.TimeProof;
 import io.etcdaws.backup.rules.restore.PointInTime;
 import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.platform.etcd.client.ChangeSource.Confirmed;
@@ -117,22 +117,23 @@ class ProvenTimesTest {
     }
 
     @Test
-void aTimeBetweenWritesSaysWhatIsProvenAndWhichRevisionIncludesTheRest() throws Exception {
-write(13);
-Instant quiet = idle(20);
-write(3);
-idle(20);
+    void aTimeBetweenWritesSaysWhatIsProvenAndWhichRevisionIncludesTheRest() throws Exception {
+        write(13);
+        Instant quiet = idle(20);
+        write(3);
+        idle(20);
 
-for (Instant time : truth.keySet()) {
- TimeProof proof = prove(time).proof().orElseThrow();
- assertTrue(proof.completeUntil().orElseThrow().isAfter(time.minusSeconds(3)), proof::toString);
- assertTrue(proof.including() <= proof.revision() + 3, proof::toString);
-}
-assertEquals(Optional.empty(), prove(quiet).proof().orElseThrow().doubt());
-assertEquals(Optional.of(quiet), prove(quiet).proof().orElseThrow().completeUntil());
-}
+        for (Instant time : truth.keySet()) {
+            TimeProof proof = prove(time).proof().orElseThrow();
+            assertTrue(proof.completeUntil().orElseThrow().isAfter(time.minusSeconds(3)), proof::toString);
+            assertTrue(proof.including() <= proof.revision() + 3, proof::toString);
+        }
+        assertEquals(Optional.empty(), prove(quiet).proof().orElseThrow().doubt());
+        assertEquals(Optional.of(quiet), prove(quiet).proof().orElseThrow().completeUntil());
+    }
 
-@Test void withoutAClusterOnlyASnapshotWithQuorumProvesThatItWasIdle() throws Exception {
+    @Test
+    void withoutAClusterOnlyASnapshotWithQuorumProvesThatItWasIdle() throws Exception {
         write(3);
         Instant quiet = idle(60);
         serves = false;

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.etcdaws.backup.rules.restore.DataName;
 import io.etcdaws.backup.rules.restore.PointInTime;
 import io.etcdaws.backup.rules.restore.RestoreRequest;
 import io.etcdaws.membership.rules.advice.UnfinishedRestore;
@@ -244,6 +245,8 @@ class InterruptedRestoreTest extends RestoreFixture {
     @Nested
     class Leases {
         private static final RestoreRequest LATEST = RestoreRequest.LATEST;
+        private static final RestoreRequest GO_BACK =
+                RestoreRequest.of(new DataName.OfSnapshot(BackupCase.idOf(20))).replacing(true);
         private static final String REVOKED = "no leases to end";
 
         private NodeWithKeys node() throws IOException {
@@ -293,9 +296,9 @@ class InterruptedRestoreTest extends RestoreFixture {
 
         @Test
         void aRestoreOfTheLastSnapshotStillGoesBackIfTheOptionIsAdded() throws Exception {
-            NodeWithKeys node = killedBeforePlacing(LATEST.replacing(true));
+            NodeWithKeys node = killedBeforePlacing(GO_BACK);
 
-            node.restore(LATEST.replacing(true).revokingLeases(true), "");
+            node.restore(GO_BACK.revokingLeases(true), "");
 
             node.assertServes(20);
             assertTrue(node.said.contains(REVOKED), node.said);
@@ -305,7 +308,7 @@ class InterruptedRestoreTest extends RestoreFixture {
         @CsvSource({"true, false", "false, false", "true, true", "false, true"})
         void dataThatIsInPlaceIsOnlyFinishedWithTheOptionOfItsRestore(boolean first, boolean replace) throws Exception {
             NodeWithKeys node = node();
-            RestoreRequest call = LATEST.replacing(replace).revokingLeases(first);
+            RestoreRequest call = (replace ? GO_BACK : LATEST).revokingLeases(first);
             node.oldClusterServes = replace;
             node.unitRuns = false;
             assertThrows(CommandFailedException.class, () -> node.restore(call, ""));
@@ -325,7 +328,7 @@ class InterruptedRestoreTest extends RestoreFixture {
         @ParameterizedTest
         @ValueSource(booleans = {true, false})
         void statusAdvisesTheOptionOfTheInterruptedRestore(boolean revokes) throws Exception {
-            NodeWithKeys node = killedBeforePlacing(LATEST.replacing(true).revokingLeases(revokes));
+            NodeWithKeys node = killedBeforePlacing(GO_BACK.revokingLeases(revokes));
 
             String advice =
                     UnfinishedRestore.in(node.observe()).orElseThrow().fix().toString();
@@ -335,12 +338,12 @@ class InterruptedRestoreTest extends RestoreFixture {
 
         @Test
         void theAdviceAfterALostRecordKeepsTheOption() throws Exception {
-            RestoreRequest call = LATEST.replacing(true).revokingLeases(true);
+            RestoreRequest call = GO_BACK.revokingLeases(true);
             NodeWithKeys node = killedBeforePlacing(call);
             loseRecord(node);
 
             RestoreRequest advice =
-                    Advised.by(assertThrows(CommandFailedException.class, () -> node.restore(call, "")));
+                    Advised.by(assertThrows(CommandFailedException.class, () -> node.restore(LATEST, "")));
 
             assertTrue(advice.revokesLeases(), advice::toString);
             node.restore(advice, "");

@@ -55,7 +55,7 @@ class LostRecordTest {
             Files.delete(record);
             switch (this) {
                 case EMPTY -> Files.createFile(record);
-                case ONE_WRONG_CHARACTER -> Files.writeString(record, text.replace("typed l", "typed L"));
+                case ONE_WRONG_CHARACTER -> Files.writeString(record, text.replace("typed ", "typed L"));
                 case GONE -> {}
                 case GONE_WITH_THE_DATA -> ScratchDirectory.deleteTree(work);
                 case ONLY_THE_FIRST_NOTE_OF_AN_EARLIER_VERSION -> Files.writeString(work.resolve("request"), request);
@@ -85,30 +85,30 @@ class LostRecordTest {
 
     @ParameterizedTest
     @EnumSource
-    void aPlainRestoreFinishes(Damage damage) throws Exception {
-        for (boolean afterSettingAside : List.of(false, true)) {
-            NodeWithKeys node = interrupted(Command.LATEST, afterSettingAside);
-            damage.apply(node.directory.resolve("restoring"));
+    void aCommandWithOneMeaningFinishes(Damage damage) throws Exception {
+        for (Command command : List.of(Command.LATEST, Command.LAST_SNAPSHOT)) {
+            for (boolean afterSettingAside : List.of(false, true)) {
+                NodeWithKeys node = interrupted(command, afterSettingAside);
+                damage.apply(node.directory.resolve("restoring"));
 
-            Command.LATEST.runOn(node, true);
+                command.runOn(node, true);
 
-            node.assertServes(35);
+                node.assertServes(command.revision);
+            }
         }
     }
 
     @ParameterizedTest
     @EnumSource
     void aCommandThatMayMeanOtherDataNowIsRefusedWithTheCommandForTheDataOfTheFirstRun(Damage damage) throws Exception {
-        for (Command command : List.of(Command.RELATIVE_TIME, Command.LAST_SNAPSHOT)) {
-            for (boolean afterSettingAside : List.of(false, true)) {
-                NodeWithKeys node = interrupted(command, afterSettingAside);
-                damage.apply(node.directory.resolve("restoring"));
+        Command command = Command.RELATIVE_TIME;
+        for (boolean afterSettingAside : List.of(false, true)) {
+            NodeWithKeys node = interrupted(command, afterSettingAside);
+            damage.apply(node.directory.resolve("restoring"));
 
-                node.restore(
-                        Advised.by(assertThrows(CommandFailedException.class, () -> command.runOn(node, true))), "");
+            node.restore(Advised.by(assertThrows(CommandFailedException.class, () -> command.runOn(node, true))), "");
 
-                node.assertServes(command.revision);
-            }
+            node.assertServes(command.revision);
         }
     }
 

@@ -46,7 +46,7 @@ class PowerFailureTest {
         LATEST(35),
         /** The same words mean snapshot 20 when they are repeated. */
         RELATIVE_TIME(10),
-        /** The same words mean the latest data once the cluster is down. */
+        /** The cluster serves at first, and is down when the command is repeated. */
         LAST_SNAPSHOT(20),
         /** etcd takes one more write after the plan, which cancels the restore. */
         OVERTAKEN_BY_A_WRITE(36);
@@ -59,7 +59,9 @@ class PowerFailureTest {
 
         void runOn(NodeWithKeys node, boolean isLater) throws CommandFailedException, IOException {
             node.oldClusterServes = revision < 35;
-            RestoreRequest call = RestoreRequest.LATEST.replacing(node.oldClusterServes);
+            RestoreRequest call = RestoreRequest.of(
+                            this == LAST_SNAPSHOT ? BackupCase.idOf(20).toString() : "latest")
+                    .replacing(node.oldClusterServes);
             if (this == RELATIVE_TIME) {
                 node.restore(
                         call.at(PointInTime.at(BackupCase.timeOf(Samples.CLUSTER, isLater ? 25 : 15))),

@@ -144,7 +144,7 @@ class ReleasedRestoreTest {
     void recognizesTheSameRequest() throws Exception {
         RestoreRequest call = RestoreRequest.LATEST.at(PointInTime.at(Instant.parse("2026-12-31T10:07:29Z")));
 
-        assertTrue(open(notesOf(Release.named("0.3.0"), "going-back")).wentBackFor(call));
+        assertGoesBackFor(call, open(notesOf(Release.named("0.3.0"), "going-back")));
     }
 
     @ParameterizedTest
@@ -152,10 +152,14 @@ class ReleasedRestoreTest {
     void recognizesTheSameRequestInARecord(Release release, Instant at) throws Exception {
         RestoreRequest call = RestoreRequest.LATEST.at(PointInTime.at(at));
 
-        assertTrue(new RestoreRecordFile(notesOf(release, "going-back"))
-                .read()
-                .orElseThrow()
-                .wentBackFor(call));
+        assertGoesBackFor(
+                call,
+                new RestoreRecordFile(notesOf(release, "going-back")).read().orElseThrow());
+    }
+
+    private static void assertGoesBackFor(RestoreRequest request, RestoreRecord record) {
+        assertTrue(record.goesBack());
+        assertEquals(request.data(), record.request().orElseThrow().exact());
     }
 
     @Test

@@ -100,7 +100,8 @@ class RecordedTimesTest {
     }
 
     private long revisionAt(Instant time) throws Exception {
-        return backup.revisionAt(time, Instant.now(), etcd.revision(), Duration.ZERO, line -> {}).revision();
+        return backup.revisionAt(time, Instant.now(), etcd.revision(), Duration.ZERO, line -> {})
+                .revision();
     }
 
     private void assertUnknown(long revision, String... said) {

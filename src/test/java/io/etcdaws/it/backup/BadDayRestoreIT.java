@@ -100,25 +100,26 @@ class BadDayRestoreIT extends RestoringTest {
     }
 
     @Test
-void latestNeverTakesAServingClusterBack() {
-LabNode node = aloneWithASnapshot();
-String advice = "name the snapshot, time or revision, and add --replace";
+    void latestNeverTakesAServingClusterBack() {
+        LabNode node = aloneWithASnapshot();
+        String advice = "name the snapshot, time or revision, and add --replace";
 
-assertEnds(7, advice, restore(node, "latest"));
-assertEnds(7, advice, restore(node, "latest --replace"));
-assertEnds(7, advice, restore(node, "latest --replace --accept-data-loss"));
-assertHas("new", node);
-assertEquals(0, node.dataSetAside());
+        assertEnds(7, advice, restore(node, "latest"));
+        assertEnds(7, advice, restore(node, "latest --replace"));
+        assertEnds(7, advice, restore(node, "latest --replace --accept-data-loss"));
+        assertHas("new", node);
+        assertEquals(0, node.dataSetAside());
 
-restore(node, lastSnapshot(node) + " --replace").succeeded();
-assertHas("old", node);
-}
+        restore(node, lastSnapshot(node) + " --replace").succeeded();
+        assertHas("old", node);
+    }
 
-private static String lastSnapshot(LabNode node) {
-return node.run("snapshot", "list").succeeded().split(" ", 2)[0];
-}
+    private static String lastSnapshot(LabNode node) {
+        return node.run("snapshot", "list").succeeded().split(" ", 2)[0];
+    }
 
-@Test void revisionsRiseAlsoIfAnEarlierSnapshotIsRestored() {
+    @Test
+    void revisionsRiseAlsoIfAnEarlierSnapshotIsRestored() {
         LabNode node = aloneWithASnapshot();
         Path file = directory.resolve("earlier.db");
         node.etcdctl("snapshot", "save", file.toString()).succeeded();
@@ -167,7 +168,7 @@ return node.run("snapshot", "list").succeeded().split(" ", 2)[0];
         Files.write(newest, Arrays.copyOf(content, content.length / 2));
 
         String snapshot = lastSnapshot(node);
-assertEnds(8, "is damaged", restore(node, snapshot + " --replace --dry-run"));
+        assertEnds(8, "is damaged", restore(node, snapshot + " --replace --dry-run"));
         Result refused = Awaitility.await("the recorded changes")
                 .until(
                         () -> restore(node, snapshot + " --replace"),

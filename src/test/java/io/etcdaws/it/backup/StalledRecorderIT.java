@@ -3,15 +3,15 @@ package io.etcdaws.it.backup;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import org.awaitility.Awaitility;
-import java.time.Instant;
 import io.etcdaws.it.KeyClient;
 import io.etcdaws.it.LabGroup;
 import io.etcdaws.it.LabNode;
+import io.etcdaws.it.Processes.Result;
 import io.etcdaws.it.RecordingTest;
+import java.time.Instant;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import io.etcdaws.it.Processes.Result;
 
 /** Tests {@code --at} for a write that the cluster has acknowledged while the recorder's member stalled. */
 @Tag("replay")
@@ -23,17 +23,30 @@ class StalledRecorderIT extends RecordingTest {
         LabGroup group = groupOf(3).serving();
         LabNode node = group.node(0);
         Recorded cluster = recorded(group);
-        String other = group.node(1).etcdctl("member", "list", "-w", "json").succeeded().replaceFirst("(?s).*\"member_id\":(\\d+).*", "$1");
+        String other = group.node(1)
+                .etcdctl("member", "list", "-w", "json")
+                .succeeded()
+                .replaceFirst("(?s).*\"member_id\":(\\d+).*", "$1");
         node.etcdctl("move-leader", Long.toHexString(Long.parseUnsignedLong(other)));
 
         // On a busy machine, the stall can get so long that the time is refused.
-        Stall stall = Awaitility.await("an accepted time").pollInSameThread().until(() -> stall(cluster), it -> it.undo().exitCode() == 0);
+        Stall stall = Awaitility.await("an accepted time")
+                .pollInSameThread()
+                .until(() -> stall(cluster), it -> it.undo().exitCode() == 0);
 
         String including = "--revision " + stall.revision();
-        assertSays(stall.undo().stdout(), "Back to revision " + (stall.revision() - 1), "is proven to have all writes up to", "etcd-aws undo key " + including);
-        assertSays(restore(node, "latest --replace --at " + stall.time()).succeeded(), "is proven to have all writes up to", "snapshot restore latest " + including + "@");
+        assertSays(
+                stall.undo().stdout(),
+                "Back to revision " + (stall.revision() - 1),
+                "is proven to have all writes up to",
+                "etcd-aws undo key " + including);
+        assertSays(
+                restore(node, "latest --replace --at " + stall.time()).succeeded(),
+                "is proven to have all writes up to",
+                "snapshot restore latest " + including + "@");
         Instant quiet = Instant.now();
-        String exact = node.run("undo", "key", "--dry-run", "--at", quiet.toString()).succeeded();
+        String exact =
+                node.run("undo", "key", "--dry-run", "--at", quiet.toString()).succeeded();
         assertFalse(exact.contains("left out"), exact);
 
         cluster.etcd().write("key", "mistake");

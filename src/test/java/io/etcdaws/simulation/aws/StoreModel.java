@@ -1,7 +1,5 @@
 package io.etcdaws.simulation.aws;
 
-import java.util.Optional;
-import java.nio.charset.StandardCharsets;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.simulation.Simulation;
@@ -13,6 +11,7 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.NoSuchFileException;
 import java.time.Duration;
 import java.time.Instant;
@@ -21,6 +20,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
@@ -89,14 +89,16 @@ public final class StoreModel {
     }
 
     /** Returns the id of the snapshot that an operator would pick from the list to go back. */
-public Optional<String> lastSnapshot() {
- return files.entrySet().stream()
-  .filter(it -> it.getKey().endsWith(".json") && !new String(it.getValue(), StandardCharsets.UTF_8).matches("(?s).*\"(beforeRestore|suspect)\".*"))
-  .map(it -> it.getKey().replaceFirst(".*/([^/]+/[^/]+)[.]json", "$1"))
-  .max(Comparator.comparing(it -> it.substring(it.indexOf('/'))));
-}
+    public Optional<String> lastSnapshot() {
+        return files.entrySet().stream()
+                .filter(it -> it.getKey().endsWith(".json")
+                        && !new String(it.getValue(), StandardCharsets.UTF_8)
+                                .matches("(?s).*\"(beforeRestore|suspect)\".*"))
+                .map(it -> it.getKey().replaceFirst(".*/([^/]+/[^/]+)[.]json", "$1"))
+                .max(Comparator.comparing(it -> it.substring(it.indexOf('/'))));
+    }
 
-public void lose(int number) {
+    public void lose(int number) {
         if (!files.isEmpty()) {
             lose(List.copyOf(files.keySet()).get(number % files.size()));
         }

@@ -98,7 +98,9 @@ public final class DryRun extends SimulatedPorts {
                                     Threads.wallClock(),
                                     present,
                                     RevisionAtTimeFinder.FOR_THE_RECORDER,
-                                    line -> {}).revision() : point.revision().orElseThrow();
+                                    line -> {})
+                            .revision()
+                    : point.revision().orElseThrow();
             KeyDifference difference = KeyDifference.find(
                     new KeyDifference.Request(KEYS, revision, true, false), etcd, backup, scratch, line -> {});
             new UndoWriter(etcd, line -> {}).apply(difference);

@@ -67,10 +67,14 @@ public final class RestoreRun extends SimulatedPorts {
     public static void begin(Simulation world, SimulatedInstance machine, int amount) {
         PointInTime until = amount % 4 == 3 ? world.moments.draw(world.random) : PointInTime.LATEST;
         boolean replace = amount % 2 == 1;
-// Without a moment, an operator who wants to take a serving cluster back names its last snapshot.
-Optional<String> snapshot = world.store.lastSnapshot().filter(any -> replace && until.isLatest() && world.leader().isPresent());
-RestoreRun run = new RestoreRun(world, machine, new Purpose(request(snapshot.orElse("latest"), until, replace, false)));
-run.purpose.goesBack |= snapshot.isPresent();
+        // Without a moment, an operator who wants to take a serving cluster back names its last snapshot.
+        boolean seesLeader = world.leader()
+                .filter(it -> it.machine == machine || world.network.connected(machine.address, it.machine.address))
+                .isPresent();
+        Optional<String> snapshot = world.store.lastSnapshot().filter(any -> replace && until.isLatest() && seesLeader);
+        RestoreRun run =
+                new RestoreRun(world, machine, new Purpose(request(snapshot.orElse("latest"), until, replace, false)));
+        run.purpose.goesBack |= snapshot.isPresent();
         run.hasOldFile = true;
         run.stepsUntilKill = amount > 25 ? world.random.nextInt(MOST_STEPS) : -1;
         run.start();
@@ -190,7 +194,6 @@ run.purpose.goesBack |= snapshot.isPresent();
     /** Notes what the operator finds in the group while the command runs. */
     private void lookAround() {
         outOfReach.addAll(world.losses.outOfReachOf(machine));
-        
     }
 
     private void follow(Advised advised, boolean mayBeSuspect) {

@@ -1,9 +1,9 @@
 package io.etcdaws.backup.rules.restore;
 
-import io.etcdaws.backup.rules.TimeProof;
 import io.etcdaws.backup.rules.ChangeFileName;
 import io.etcdaws.backup.rules.DataStateVersion;
 import io.etcdaws.backup.rules.SnapshotProvenance;
+import io.etcdaws.backup.rules.TimeProof;
 import io.etcdaws.backup.rules.restore.DataLoss.Need;
 import io.etcdaws.backup.rules.restore.RestoreCandidate.Kind;
 import io.etcdaws.model.advice.Fix;
@@ -262,7 +262,8 @@ final class DataLossRules {
         List<DataLoss> doubts = new ArrayList<>();
         intent.until().warning().map(it -> DataLoss.unread(Need.NOTHING, it)).ifPresent(doubts::add);
         nearTheTime().ifPresent(doubts::add);
-if (inventory.isSuspect(data)) { doubts.add(DataLoss.distrusted(
+        if (inventory.isSuspect(data)) {
+            doubts.add(DataLoss.distrusted(
                     Need.NOTHING,
                     (data.isOnNode() ? "this data" : "this snapshot") + " is suspect, because "
                             + inventory.whySuspect(data)));
@@ -287,12 +288,21 @@ if (inventory.isSuspect(data)) { doubts.add(DataLoss.distrusted(
     }
 
     private Optional<DataLoss> nearTheTime() {
-PointInTime until = intent.until();
-return until.proof().flatMap(proof -> proof.doubt().map(text -> DataLoss.unread(Need.NOTHING, text,
- TimeProof.toInclude(intent.consent().request().at(PointInTime.atRevision(proof.including(), until.cluster().orElseThrow())).commandLine()))));
-}
+        PointInTime until = intent.until();
+        return until.proof()
+                .flatMap(proof -> proof.doubt()
+                        .map(text -> DataLoss.unread(
+                                Need.NOTHING,
+                                text,
+                                TimeProof.toInclude(intent.consent()
+                                        .request()
+                                        .at(PointInTime.atRevision(
+                                                proof.including(),
+                                                until.cluster().orElseThrow()))
+                                        .commandLine()))));
+    }
 
-private Optional<DataLoss> laterSuspect(RestoreCandidate data) {
+    private Optional<DataLoss> laterSuspect(RestoreCandidate data) {
         return inventory
                 .all(RestoreCandidate.class)
                 .filter(it -> inventory.isSuspect(it) && intent.until().includes(it) && ranking.isNewer(it, data))

@@ -1,7 +1,7 @@
 package io.etcdaws.backup.rules.restore;
 
-import io.etcdaws.backup.rules.TimeProof;
 import io.etcdaws.backup.rules.DataStateVersion;
+import io.etcdaws.backup.rules.TimeProof;
 import io.etcdaws.model.etcd.ClusterId;
 import java.time.Instant;
 import java.util.List;
@@ -40,25 +40,35 @@ public record PointInTime(
     }
 
     public static PointInTime atRevision(long revision, ClusterId cluster) {
-        return new PointInTime(Optional.empty(), OptionalLong.of(revision), Optional.of(cluster), Set.of(), Optional.empty());
+        return new PointInTime(
+                Optional.empty(), OptionalLong.of(revision), Optional.of(cluster), Set.of(), Optional.empty());
     }
 
     /** Returns the moment of a cluster's last data. No command-line option can name this moment. */
     public static PointInTime endOf(ClusterId cluster) {
-        return new PointInTime(Optional.empty(), OptionalLong.empty(), Optional.of(cluster), Set.of(), Optional.empty());
+        return new PointInTime(
+                Optional.empty(), OptionalLong.empty(), Optional.of(cluster), Set.of(), Optional.empty());
     }
 
     /** Returns the moment that advice uses for the data. It names the cluster, because another cluster with the same revision may appear later. */
     public static PointInTime of(DataStateVersion data) {
-        return new PointInTime(Optional.empty(), OptionalLong.of(data.revision()), data.cluster(), Set.of(), Optional.empty());
+        return new PointInTime(
+                Optional.empty(), OptionalLong.of(data.revision()), data.cluster(), Set.of(), Optional.empty());
     }
 
     public static PointInTime proven(TimeProof proof, ClusterId cluster, Set<DataStateVersion> later) {
-return new PointInTime(Optional.of(proof.time()), OptionalLong.of(proof.revision()), Optional.of(cluster), later, Optional.of(proof));
-}
+        return new PointInTime(
+                Optional.of(proof.time()),
+                OptionalLong.of(proof.revision()),
+                Optional.of(cluster),
+                later,
+                Optional.of(proof));
+    }
 
-/** Returns false if the last snapshot before the time stands in for the time itself. */
-public boolean exact() { return time.isEmpty() || revision.isEmpty() || proof.isPresent(); }
+    /** Returns false if the last snapshot before the time stands in for the time itself. */
+    public boolean exact() {
+        return time.isEmpty() || revision.isEmpty() || proof.isPresent();
+    }
 
     /** Returns the plan's warning if the last snapshot before the time stands in for the time itself, or empty otherwise. */
     public Optional<String> warning() {

@@ -201,8 +201,10 @@ public final class RestoreCandidateRanking {
                 .filter(it -> fitting.stream().limit(1).allMatch(it.version()::isOf))
                 .sorted(newestFirst.thenComparingInt(this::preference))
                 .toList();
-        if (!(intent instanceof RestoreIntent.Named named)) { return sorted; }
-RestoreCandidate first = named.data();
+        if (!(intent instanceof RestoreIntent.Named named)) {
+            return sorted;
+        }
+        RestoreCandidate first = named.data();
         Stream<RestoreCandidate> standIns =
                 sorted.stream().filter(it -> !it.equals(first) && it.isOfSameCluster(first) && !isNewer(it, first));
         return Stream.concat(Stream.of(first), standIns).toList();

@@ -29,12 +29,9 @@ public record RestoreConsent(RestoreRequest request, boolean asks, boolean goesB
      * Returns the consent of a command in the observed group. With {@code --replace}, older data replaces a cluster that serves, or one in which etcd has
      * found that the data of a member is corrupt.
      *
-     * @param wentBack whether an interrupted run of the same command went back in time. That run may have stopped the cluster
      */
-    public static RestoreConsent in(Observation seen, RestoreRequest request, boolean asks, boolean wentBack) {
-        boolean underWay = seen.tag().flatMap(ClusterTag::restore).isPresent();
-        boolean hasCluster =
-                seen.clusters().serves() || UnreadNodeDataRules.hasCorruptMember(seen) || (wentBack && underWay);
+    public static RestoreConsent in(Observation seen, RestoreRequest request, boolean asks) {
+        boolean hasCluster = seen.clusters().serves() || UnreadNodeDataRules.hasCorruptMember(seen);
         return new RestoreConsent(request, asks, request.replace() && hasCluster && !request.wantsNewest());
     }
 

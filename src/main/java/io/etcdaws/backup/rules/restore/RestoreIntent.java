@@ -13,8 +13,6 @@ public sealed interface RestoreIntent {
     /** Asks for the newest data on the nodes or in the backup. */
     record Latest(RestoreConsent consent) implements RestoreIntent {}
 
-    
-
     /** Asks for the data at a revision, or at a time whose revision is known. */
     record AtMoment(PointInTime until, RestoreConsent consent) implements RestoreIntent {}
 

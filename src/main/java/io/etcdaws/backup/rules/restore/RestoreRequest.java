@@ -101,9 +101,11 @@ public record RestoreRequest(
     }
 
     /** Returns whether the request asks for the group's newest data. No option and no state of the group gives it another meaning. */
-public boolean wantsNewest() { return isLatest() && until().isLatest(); }
+    public boolean wantsNewest() {
+        return isLatest() && until().isLatest();
+    }
 
-public String verb() {
+    public String verb() {
         return exportTo.isPresent() ? "export" : "restore";
     }
 

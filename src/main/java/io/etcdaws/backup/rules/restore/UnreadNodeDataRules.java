@@ -146,20 +146,23 @@ public record UnreadNodeDataRules(RestoreCandidateRanking ranking, Observation s
     private Stream<DataLoss> corrupt(RestoreCandidate data) {
         return data.kind() == Kind.DATABASE && hasCorruptMember(seen)
                 ? Stream.of(DataLoss.distrusted(
-                        Need.NOTHING,
-                        "etcd has the alarm CORRUPT, so this may be the corrupt copy",
-                        toLastSnapshot()))
+                        Need.NOTHING, "etcd has the alarm CORRUPT, so this may be the corrupt copy", toLastSnapshot()))
                 : Stream.empty();
     }
 
     private Fix toLastSnapshot() {
-RestoreRequest request = ranking.intent().consent().request();
-return new RestoreCandidateRanking(RestoreIntent.plainLatest(), ranking.inventory()).snapshots().stream()
- .filter(it -> it.kind() == Kind.SNAPSHOT).findFirst()
- .map(it -> Fix.of("to go back to the latest snapshot instead, which loses the writes after it, run",
-   request.plainRestoreOf(DataName.parse(it.name())).replacing(true).commandLine()))
- .orElse(Fix.NONE);
-}
+        RestoreRequest request = ranking.intent().consent().request();
+        return new RestoreCandidateRanking(RestoreIntent.plainLatest(), ranking.inventory())
+                .snapshots().stream()
+                        .filter(it -> it.kind() == Kind.SNAPSHOT)
+                        .findFirst()
+                        .map(it -> Fix.of(
+                                "to go back to the latest snapshot instead, which loses the writes after it, run",
+                                request.plainRestoreOf(DataName.parse(it.name()))
+                                        .replacing(true)
+                                        .commandLine()))
+                        .orElse(Fix.NONE);
+    }
 
     /** Returns the instances with unread data that could still start it. Nodes that have given up their data for an earlier restore are left out. */
     List<Instance> unfenced(RestoreCandidate data) {

@@ -1,7 +1,6 @@
 package io.etcdaws.backup.rules.stages;
 
 import io.etcdaws.backup.rules.restore.MachineBoot;
-import io.etcdaws.backup.rules.restore.RestoreRequest;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.tag.ReplaceableRevisionLimit;
 import java.time.Duration;
@@ -51,11 +50,5 @@ public record RestoreRecord(
 
     public RestoreRecord keeping(String name) {
         return new RestoreRecord(cluster, checksum, request, goesBack, ownLimit, Optional.of(name), stage);
-    }
-
-    /** Returns whether this restore goes back in time, and asks for the same data as the command. */
-    public boolean wentBackFor(RestoreRequest repeated) {
-        return goesBack
-                && request.filter(it -> it.exact().equals(repeated.data())).isPresent();
     }
 }

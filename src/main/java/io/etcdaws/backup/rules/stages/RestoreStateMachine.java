@@ -261,12 +261,18 @@ public record RestoreStateMachine(RestoreRequest request, RestoreRequestIdentity
     }
 
     private RestoreStep beginning(RestoreDiskState disk, Observation seen) {
-        // A cluster with quorum has its newest data already. But once the tag names a restore, only a restore lets the group go on.
-boolean isNeedless = request.wantsNewest() && ClusterFinder.findApartFromAlarm(seen).serves() && seen.tag().flatMap(ClusterTag::restore).isEmpty();
-return obstacle(seen, request.replace() && !isNeedless).or(() -> otherMeaning(disk, seen)).orElseGet(RestoreStep.Begin::new);
+        // A cluster with quorum has its newest data already. But once the tag names a restore, only a restore lets the
+        // group go on.
+        boolean isNeedless = request.wantsNewest()
+                && ClusterFinder.findApartFromAlarm(seen).serves()
+                && seen.tag().flatMap(ClusterTag::restore).isEmpty();
+        return obstacle(seen, request.replace() && !isNeedless)
+                .or(() -> otherMeaning(disk, seen))
+                .orElseGet(RestoreStep.Begin::new);
     }
 
-    private static Optional<RestoreStep> obstacle(Observation seen, boolean replaces) { return RestoringNodeRules.whyNotBegin(seen, replaces).map(it -> new RestoreStep.Refuse(it.problem()));
+    private static Optional<RestoreStep> obstacle(Observation seen, boolean replaces) {
+        return RestoringNodeRules.whyNotBegin(seen, replaces).map(it -> new RestoreStep.Refuse(it.problem()));
     }
 
     /** Refuses a command that may repeat an interrupted one, but means other data now, because a relative time moves. */
@@ -277,7 +283,7 @@ return obstacle(seen, request.replace() && !isNeedless).or(() -> otherMeaning(di
             boolean wasInterrupted = disk.damaged()
                     || disk.record().isPresent()
                     || restoreHere(seen).isPresent();
-            
+
             return wasInterrupted && !identity.hasExactTimes()
                     ? Optional.of(refuseWithoutRecord(seen))
                     : Optional.empty();
@@ -375,7 +381,9 @@ return obstacle(seen, request.replace() && !isNeedless).or(() -> otherMeaning(di
         Problem why = serving.isPresent()
                 ? Problem.of(
                         ProblemText.of("this restore was cancelled, because the group's cluster serves with quorum")
-                                .plus(new AddOption(". To go back in time and lose all later writes, name the snapshot, time or revision, and add --replace")))
+                                .plus(
+                                        new AddOption(
+                                                ". To go back in time and lose all later writes, name the snapshot, time or revision, and add --replace")))
                 : new Problem(
                         "this restore was cancelled, because the group's tag no longer names it. This node sees no cluster that serves,"
                                 + " but another node may have seen one. Only --replace restores over such a cluster",

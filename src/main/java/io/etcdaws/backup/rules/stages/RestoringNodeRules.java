@@ -52,9 +52,10 @@ public final class RestoringNodeRules {
     private static final String FIX_OF_UNREADABLE =
             "if etcd was just starting or stopping there, run this again. Otherwise " + ClientPortFailures.FIX;
 
-    private static final String GO_BACK = "to go back in time and lose all later writes, name the snapshot, time or revision, and add --replace";
+    private static final String GO_BACK =
+            "to go back in time and lose all later writes, name the snapshot, time or revision, and add --replace";
 
-private RestoringNodeRules() {}
+    private RestoringNodeRules() {}
 
     public static Optional<Refuse> whyNotBegin(Observation observation, boolean replace) {
         Optional<PendingRestore> underWay = observation.tag().flatMap(ClusterTag::restore);
@@ -90,8 +91,7 @@ private RestoringNodeRules() {}
     private static Optional<Refuse> whyNotLost(FoundClusters found, Observation observation) {
         if (found.serves()) {
             return Optional.of(new Refuse(
-                    Fix.of(ProblemText.of(
-                            new AddOption(GO_BACK))),
+                    Fix.of(ProblemText.of(new AddOption(GO_BACK))),
                     Rule.RESTORE_SNAPSHOT.because(
                             "the group's cluster serves with quorum, so nothing needs to be restored")));
         }
@@ -100,8 +100,7 @@ private RestoringNodeRules() {}
                     Fix.of(
                                     "periodic mode rebuilds the member whose data differs, and ends the alarm. See how far it is",
                                     EtcdAwsCommand.DOCTOR)
-                            .then(ProblemText.of(
-                                    new AddOption(GO_BACK))),
+                            .then(ProblemText.of(new AddOption(GO_BACK))),
                     Rule.RESTORE_SNAPSHOT.because(
                             "the group's cluster has quorum, and only the alarm CORRUPT keeps it from serving")));
         }

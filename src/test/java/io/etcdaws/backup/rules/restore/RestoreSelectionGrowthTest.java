@@ -49,7 +49,6 @@ public class RestoreSelectionGrowthTest {
         CALLS.set(0);
         for (RestoreIntent intent : List.of(
                 RestoreIntent.plainLatest(),
-                
                 RestoreIntent.at(PointInTime.atRevision(5L * snapshots)),
                 RestoreIntent.at(PointInTime.endOf(Samples.CLUSTER)),
                 new RestoreIntent.Named(

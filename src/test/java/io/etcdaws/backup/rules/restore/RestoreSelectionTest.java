@@ -11,10 +11,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.etcdaws.backup.rules.TimeProof;
 import io.etcdaws.Samples;
 import io.etcdaws.backup.restore.Advised;
 import io.etcdaws.backup.rules.DataStateVersion;
+import io.etcdaws.backup.rules.TimeProof;
 import io.etcdaws.backup.rules.restore.RestoreCandidate.Kind;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.DataDirectory;
@@ -58,6 +58,7 @@ class RestoreSelectionTest {
 
     private PointInTime until = PointInTime.LATEST;
     private String tag = "c1";
+    private Optional<RestoreCandidate> named = Optional.empty();
     private boolean replace;
     private boolean acceptsLoss;
 
@@ -71,11 +72,18 @@ class RestoreSelectionTest {
     }
 
     private RestoreSelection choice() {
-        RestoreRequest call = RestoreRequest.LATEST.at(until).replacing(replace).acceptingLoss(acceptsLoss);
+        RestoreRequest call = RestoreRequest.of(
+                        named.map(RestoreCandidate::name).orElse("latest"))
+                .at(until)
+                .replacing(replace)
+                .acceptingLoss(acceptsLoss);
         RestoreInventory inventory = new RestoreInventory(
                         Optional.of("s3://bucket/etcd/"), Optional.of(seen()), List.copyOf(candidates))
                 .with(findings);
-        return RestoreSelection.of(RestoreIntent.of(until, RestoreConsent.in(seen(), call, false, false)), inventory);
+        RestoreConsent consent = RestoreConsent.in(seen(), call, false);
+        return RestoreSelection.of(
+                named.isPresent() ? new RestoreIntent.Named(named.get(), consent) : RestoreIntent.of(until, consent),
+                inventory);
     }
 
     private Optional<RestoreCandidate> chosen() {
@@ -258,35 +266,30 @@ class RestoreSelectionTest {
     }
 
     @Test
-    void replaceGoesBackToTheLatestSnapshotIfTheClusterServes() {
+    void latestMeansTheNewestDataEvenWithReplaceInAClusterThatServes() {
         RestoreCandidate snapshot = snapshot(10);
         serving(60);
         replace = true;
+        assertEquals(60, chosen().orElseThrow().version().revision());
+
+        named = Optional.of(snapshot);
 
         assertRestores(snapshot);
         assertTrue(warnings(snapshot).contains("Later changes that will be lost: revisions 11 to 60, until "));
     }
 
     @Test
-    void replaceTakesNoDataThatMayBeCorrupt() {
+    void thePlanForDataThatMayBeCorruptAdvisesTheLastSnapshotByItsName() {
         RestoreCandidate snapshot = snapshot(10);
         PeerState.Serving own = Samples.serving(CLUSTER, A.id(), MEMBERS, Optional.of(A.id()), false, false);
         RestoreCandidate doubtful = running(1, own.at(10, new DatabaseStatus(1, 1, false, true)), 60);
         assertTrue(warnings(doubtful).contains("this may be the corrupt copy"));
+        assertTrue(warnings(doubtful).contains("restore s10 --replace"), warnings(doubtful));
         replace = true;
+        named = Optional.of(snapshot);
 
         assertRestores(snapshot);
         assertFalse(warnings(snapshot).contains("corrupt"));
-    }
-
-    @Test
-    void aRunThatWentBackStillDoesAfterItHasStoppedTheCluster() {
-        tag = "replacing c2 on i-0000000a replaces c1";
-
-        assertTrue(RestoreConsent.in(seen(), RestoreRequest.LATEST.replacing(true), false, true)
-                .goesBack());
-        assertFalse(RestoreConsent.in(seen(), RestoreRequest.LATEST.replacing(true), false, false)
-                .goesBack());
     }
 
     @Test
@@ -338,6 +341,7 @@ class RestoreSelectionTest {
         RestoreCandidate snapshot = snapshot(60);
         serving(60);
         replace = true;
+        named = Optional.of(snapshot);
 
         assertEquals(
                 snapshot, byUsers(Map.of(snapshot, 5, candidates.get(1), 7)).data());
@@ -356,7 +360,8 @@ class RestoreSelectionTest {
         RestoreCandidate base = snapshot(9);
         DataStateVersion later = snapshot(26).version();
         RestoreCandidate replayed = continued(base, 26, later.at());
-        until = PointInTime.proven(new TimeProof(later.at().minusMillis(1), 26, Optional.empty(), 26), CLUSTER, Set.of(later));
+        until = PointInTime.proven(
+                new TimeProof(later.at().minusMillis(1), 26, Optional.empty(), 26), CLUSTER, Set.of(later));
 
         assertRestores(replayed);
     }
@@ -489,11 +494,6 @@ class RestoreSelectionTest {
         assertRestores(wanted);
         tag = "c2 replaces c1";
         assertEquals(Optional.of(wanted), chosen());
-
-        tag = "c1";
-        serving(60);
-        replace = true;
-        assertRestores(wanted);
     }
 
     @Test
@@ -577,6 +577,7 @@ class RestoreSelectionTest {
         RestoreCandidate suspect = stored(Kind.SUSPECT, 0xc1, 20);
         serving(60);
         replace = true;
+        named = Optional.of(good);
         assertRestores(good);
         assertTrue(warnings(good).contains("The later snapshot s20"), warnings(good));
         assertTrue(warnings(suspect).contains("This snapshot is suspect"), warnings(suspect));
@@ -732,6 +733,7 @@ class RestoreSelectionTest {
 
         serving(60);
         replace = true;
+        until = PointInTime.atRevision(10, new ClusterId(0xc0));
         assertRestores(earlier);
         assertTrue(warnings(earlier).contains("later cluster c1"), warnings(earlier));
     }
