@@ -76,7 +76,7 @@ class DryRunTest(unittest.TestCase):
             node.run("install", "-d", "-o", "etcd", STORE)
             node.run("etcd-aws", "setup", "--again", "--set", f"ETCD_AWS_SNAPSHOT_LOCATION=file://{STORE}")
             node.run("systemctl", "stop", "etcd-aws-certificates.timer", "etcd-aws-certificates.service")
-            node.run("etcd-aws", "snapshot", "save")
+            node.run("etcd-aws", "snapshot", "save", "--name", "before-migration")
             node.run("bash", "-ec", OLD_SNAPSHOTS)
             before = state(cluster)
 

@@ -36,7 +36,7 @@ final class LauncherCommandsTest {
             new Choice(144, false, "history, undo"),
             new Choice(42, false, "snapshot save"),
             new Choice(216, false, "snapshot list"),
-            new Choice(104, false, "snapshot, snapshot inspect, snapshot verify, snapshot prune"),
+            new Choice(104, false, "snapshot, snapshot inspect, snapshot verify, snapshot prune, snapshot delete"),
             new Choice(104, false, "snapshot restore, snapshot bootstrap, snapshot export"),
             new Choice(96, true, "setup, setup for-deploy"),
             new Choice(72, true, "endpoints, data-id, audit"),

@@ -31,9 +31,10 @@ public final class ExportCommand implements MutatingCommand<ExportCommand.Plan> 
 
         CommandReport report(String verb) {
             List<String> lines = made.lines();
+            Map<String, Object> json = RestoreJson.of(made.summary());
+            json.put("file", file.toString());
             return CommandReport.of(
-                    String.join("\n", lines) + "\n" + verb + " " + file + ": revision " + made.revision(),
-                    Map.of("plan", lines, "file", file.toString(), "revision", made.revision()));
+                    String.join("\n", lines) + "\n" + verb + " " + file + ": revision " + made.revision(), json);
         }
     }
 
@@ -83,7 +84,7 @@ public final class ExportCommand implements MutatingCommand<ExportCommand.Plan> 
             return new LostFilesAdvice(session)
                     .around(same -> prepare(same, invocation, file), Optional.of(invocation));
         } catch (CommandFailedException e) {
-            throw RestoreSourceOptions.withConfiguration(e, session.invocation());
+            throw RestoreSourceOptions.reported(e, session.invocation());
         }
     }
 

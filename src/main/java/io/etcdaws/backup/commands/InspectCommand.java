@@ -71,7 +71,7 @@ public final class InspectCommand implements ReadOnlyCommand {
                             same -> RestorePreview.of(RestorePorts.of(same), invocation, scratch.path()),
                             Optional.of(invocation)));
         } catch (CommandFailedException e) {
-            throw RestoreSourceOptions.withConfiguration(e, parsedCommandLine);
+            throw RestoreSourceOptions.reported(e, parsedCommandLine);
         }
     }
 

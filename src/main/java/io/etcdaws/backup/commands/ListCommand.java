@@ -4,8 +4,10 @@ import io.etcdaws.backup.BackupInventoryBuilder;
 import io.etcdaws.backup.BackupReader;
 import io.etcdaws.backup.ports.BackupAccess;
 import io.etcdaws.backup.rules.RecordingHealth;
+import io.etcdaws.backup.rules.RestorableRanges;
 import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.backup.snapshot.SnapshotCatalog;
+import io.etcdaws.backup.snapshot.SnapshotNameFiles;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.membership.ClusterAccess;
 import io.etcdaws.model.etcd.ClusterId;
@@ -24,9 +26,12 @@ import io.etcdaws.platform.os.Threads;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** Lists the snapshots. */
 public record ListCommand(Function<Settings, Optional<RecordingHealth>> periodicMode) implements ReadOnlyCommand {
@@ -67,21 +72,46 @@ public record ListCommand(Function<Settings, Optional<RecordingHealth>> periodic
         if (newestFirst.isEmpty() && catalog.problem().isEmpty()) {
             session.terminal().errors().println("there is no snapshot in " + snapshots);
         }
-        List<String> lines =
-                new ArrayList<>(newestFirst.stream().map(Snapshot::summary).toList());
-        if (session.invocation().output() == OutputFormat.TEXT) {
-            RecordingHealthReader facts = new RecordingHealthReader(
-                    session.settings(),
-                    ClusterAccess.of(session),
-                    opened.seen(),
-                    () -> periodicMode.apply(session.settings()));
-            for (ClusterId id :
-                    newestFirst.stream().map(it -> it.id().cluster()).distinct().toList()) {
-                describeChanges(facts, snapshots, id).ifPresent(it -> lines.add("changes of " + id + ": " + it));
+        RecordingHealthReader facts = new RecordingHealthReader(
+                session.settings(),
+                ClusterAccess.of(session),
+                opened.seen(),
+                () -> periodicMode.apply(session.settings()));
+        List<String> changes = new ArrayList<>();
+        Map<ClusterId, RestorableRanges> ranges = new HashMap<>();
+        for (ClusterId id :
+                newestFirst.stream().map(it -> it.id().cluster()).distinct().toList()) {
+            try {
+                facts.of(snapshots, id).ifPresent(health -> {
+                    changes.add("changes of " + id + ": " + health.summary());
+                    health.restorable().ifPresent(it -> ranges.put(id, it));
+                });
+            } catch (IOException e) {
+                // Changes that cannot be listed must not hide the snapshots.
+                String line = "changes of " + id + ": " + FileErrors.describe(e);
+                changes.add(line);
+                if (session.invocation().output() != OutputFormat.TEXT) {
+                    session.terminal().errors().println(line);
+                }
             }
         }
+        List<SnapshotNameFiles.Entry> names =
+                catalog.unlisted().isEmpty() ? snapshots.names().all() : List.of();
+        List<ListedSnapshot> listed = newestFirst.stream()
+                .map(snapshot -> new ListedSnapshot(
+                        snapshot,
+                        names.stream()
+                                .filter(it -> it.id().equals(snapshot.id()))
+                                .map(SnapshotNameFiles.Entry::name)
+                                .toList(),
+                        Optional.ofNullable(ranges.get(snapshot.id().cluster()))
+                                .filter(any -> !snapshot.isSuspect())
+                                .flatMap(it -> it.around(snapshot.revision()))))
+                .toList();
         CommandReport report = CommandReport.of(
-                lines, newestFirst.stream().map(Snapshot::toJsonTree).toList());
+                Stream.concat(listed.stream().map(ListedSnapshot::line), changes.stream())
+                        .toList(),
+                listed.stream().map(ListedSnapshot::json).toList());
         return catalog.problem().map(report::failing).orElse(report);
     }
 
@@ -90,16 +120,6 @@ public record ListCommand(Function<Settings, Optional<RecordingHealth>> periodic
             return new BackupInventoryBuilder(backup).lostRevisions(Threads.wallClock());
         } catch (IOException e) {
             return List.of("Cannot tell whether the backup lacks its last revisions: " + FileErrors.describe(e));
-        }
-    }
-
-    /** Changes that cannot be listed must not hide the snapshots. */
-    private static Optional<String> describeChanges(
-            RecordingHealthReader facts, SnapshotRepository snapshots, ClusterId cluster) throws CredentialsException {
-        try {
-            return facts.of(snapshots, cluster).map(RecordingHealth::summary);
-        } catch (IOException e) {
-            return Optional.of(FileErrors.describe(e));
         }
     }
 }

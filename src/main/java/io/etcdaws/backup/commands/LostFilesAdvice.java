@@ -93,7 +93,10 @@ record LostFilesAdvice(CommandSession session) {
                                 invocation.get().request(),
                                 invocation.get().wantsLatest())
                         : failure.problem().and(it.toString()).then(toRead(it.since())))
-                .map(problem -> new CommandFailedException(failure.exitCode(), problem))
+                .map(problem -> failure instanceof RestoreRefusedException refused
+                        ? new RestoreRefusedException(
+                                failure.exitCode(), refused.refusal().toldAs(problem))
+                        : new CommandFailedException(failure.exitCode(), problem))
                 .orElse(failure);
     }
 

@@ -55,7 +55,7 @@ public final class RestoreCommand implements MutatingCommand<RestoreCommand.Plan
                 .withArgument(
                         RestoreSourceOptions.LABEL,
                         "latest: the newest data on any node, or the newest snapshot with the changes after it."
-                                + " To go back in time, add --at or --revision. Other sources: a snapshot's id, as listed; an instance's id, for"
+                                + " To go back in time, add --at or --revision. Other sources: a snapshot's id or name, as listed; an instance's id, for"
                                 + " the data of its etcd; a file, also compressed; an s3:// or file:// URL of a file or of another"
                                 + " group's snapshots; or - for standard input.")
                 .withOptions(
@@ -100,7 +100,7 @@ public final class RestoreCommand implements MutatingCommand<RestoreCommand.Plan
         try {
             return new LostFilesAdvice(session).around(same -> prepare(same, invocation), Optional.of(invocation));
         } catch (CommandFailedException e) {
-            throw RestoreSourceOptions.withConfiguration(e, parsedCommandLine);
+            throw RestoreSourceOptions.reported(e, parsedCommandLine);
         }
     }
 
@@ -139,8 +139,7 @@ public final class RestoreCommand implements MutatingCommand<RestoreCommand.Plan
 
     @Override
     public CommandReport describe(Plan plan) {
-        return CommandReport.of(
-                plan.steps().lines(), Map.of("plan", plan.steps().lines()));
+        return CommandReport.of(plan.steps().lines(), RestoreJson.of(plan.steps()));
     }
 
     @Override
@@ -152,9 +151,11 @@ public final class RestoreCommand implements MutatingCommand<RestoreCommand.Plan
                 new InterruptionAdvice(session, () -> plan.restore().interrupt(plan.steps()));
         try {
             ClusterId restored = plan.restore().apply(plan.steps());
-            return CommandReport.of("", Map.of("plan", plan.steps().lines(), "cluster", restored.toString()));
+            Map<String, Object> json = RestoreJson.of(plan.steps());
+            json.put("cluster", restored.toString());
+            return CommandReport.of("", json);
         } catch (CommandFailedException e) {
-            throw RestoreSourceOptions.withConfiguration(e, session.invocation());
+            throw RestoreSourceOptions.reported(e, session.invocation());
         } finally {
             interruptionAdvice.withdraw();
         }

@@ -9,6 +9,7 @@ import io.etcdaws.backup.rules.restore.RestoreRequest;
 import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
+import io.etcdaws.model.advice.ShellCommand;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.cli.CommandSession;
@@ -91,18 +92,18 @@ final class RestoreSourceOptions {
                 typed(AT, parsedCommandLine) + typed(BackupAccess.AS_OF, parsedCommandLine));
     }
 
-    /** Completes the advised restores and exports with the configuration of this one. */
-    static CommandFailedException withConfiguration(
-            CommandFailedException failure, ParsedCommandLine parsedCommandLine) {
-        Problem problem = failure.problem();
-        return parsedCommandLine
+    /** Completes the advised restores and exports with the configuration of this one, and adds the fields of a refusal. */
+    static CommandFailedException reported(CommandFailedException failure, ParsedCommandLine parsedCommandLine) {
+        UnaryOperator<ShellCommand> configured = command -> parsedCommandLine
                 .value(CommonOptions.CONFIG)
-                .map(file -> problem.fix()
-                        .withEachCommand(it -> it instanceof RestoreCommandLine
-                                ? EtcdAwsCommand.withConfiguration(it, file.toString())
-                                : it))
-                .map(fix -> new CommandFailedException(failure.exitCode(), problem.text(), fix))
-                .orElse(failure);
+                .filter(any -> command instanceof RestoreCommandLine)
+                .map(file -> EtcdAwsCommand.withConfiguration(command, file.toString()))
+                .orElse(command);
+        Problem problem = failure.problem();
+        return new CommandFailedException(
+                failure.exitCode(),
+                new Problem(problem.wording(), problem.fix().withEachCommand(configured)),
+                RestoreJson.ofFailure(failure, configured));
     }
 
     private static PointInTime parseRevision(String text) {

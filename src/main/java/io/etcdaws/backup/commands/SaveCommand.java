@@ -3,6 +3,7 @@ package io.etcdaws.backup.commands;
 import io.etcdaws.backup.V2KeyDetector;
 import io.etcdaws.backup.ports.BackupAccess;
 import io.etcdaws.backup.ports.DifferingDataGuard;
+import io.etcdaws.backup.rules.SnapshotName;
 import io.etcdaws.backup.rules.SnapshotProvenance;
 import io.etcdaws.backup.rules.SnapshotSchedule;
 import io.etcdaws.backup.snapshot.OnDemandSnapshotSaver;
@@ -15,6 +16,7 @@ import io.etcdaws.model.Observation;
 import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
+import io.etcdaws.model.etcd.SnapshotId;
 import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.cli.CommandReport;
@@ -40,6 +42,7 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -47,6 +50,12 @@ import java.util.Optional;
 public final class SaveCommand implements MutatingCommand<SaveCommand.Plan> {
     private static final Option<Boolean> IF_UPGRADING = Option.flag(
             "--if-upgrading", "Save only during an upgrade, when this node runs a newer etcd than another member.");
+
+    private static final Option<SnapshotName> NAME = Option.of(
+            "--name",
+            "NAME",
+            SnapshotName::new,
+            "Name the snapshot, and keep it until snapshot delete. Commands take the name in place of its id.");
 
     /** An election, or a stall of the member, usually ends within this time. */
     private static final Duration FOR_A_QUORUM = Duration.ofSeconds(5);
@@ -73,8 +82,9 @@ public final class SaveCommand implements MutatingCommand<SaveCommand.Plan> {
                 .withArgument(
                         "FILE|URL",
                         "A new file, or another location such as s3://bucket/prefix. Default: snapshot.location.")
-                .withOptions(IF_UPGRADING, CommonOptions.CONFIG, CommonOptions.TIMEOUT)
+                .withOptions(NAME, IF_UPGRADING, CommonOptions.CONFIG, CommonOptions.TIMEOUT)
                 .withExample("snapshot save", "Save to the configured location.")
+                .withExample("snapshot save --name before-migration", "Save a snapshot that no pruning deletes.")
                 .withExample("snapshot save /var/tmp/etcd.db", "Save a file that etcdutl can restore.");
     }
 
@@ -89,6 +99,10 @@ public final class SaveCommand implements MutatingCommand<SaveCommand.Plan> {
             throw new UsageException(
                     "cannot save to '" + file.get() + "': name a new file, " + SnapshotLocations.ALLOWED);
         }
+        Optional<SnapshotName> name = session.invocation().value(NAME);
+        if (name.isPresent() && file.isPresent()) {
+            throw new UsageException("--name is for a snapshot in a location, and a file has its name already");
+        }
         ClusterAccess cluster = ClusterAccess.of(session);
         if (session.invocation().has(IF_UPGRADING) && !SnapshotSchedule.mayBeUpgrading(cluster.observe())) {
             return new Skip();
@@ -99,7 +113,21 @@ public final class SaveCommand implements MutatingCommand<SaveCommand.Plan> {
         URI store =
                 location.isPresent() ? location.get() : BackupAccess.of(session).location();
         Observation seen = cluster.observe();
+        if (name.isPresent()) {
+            requireUnused(name.get(), BackupAccess.of(session).present(store, seen));
+        }
         return new ToStore(store, seen, DifferingDataGuard.compare(seen, cluster));
+    }
+
+    private static void requireUnused(SnapshotName name, SnapshotRepository snapshots)
+            throws IOException, CommandFailedException {
+        List<SnapshotId> ids = snapshots.names().withName(name);
+        if (!ids.isEmpty()) {
+            throw new CommandFailedException(
+                    ExitCode.CONFIGURATION,
+                    "snapshot " + ids.get(0) + " has the name " + name
+                            + " already. Nothing was saved. Choose another name");
+        }
     }
 
     static Path newFile(Path file) throws IOException {
@@ -190,6 +218,11 @@ public final class SaveCommand implements MutatingCommand<SaveCommand.Plan> {
         Snapshot saved = OnDemandSnapshotSaver.saveAll(
                 snapshots.writer().from(provenance, SnapshotConfirmer.asking(cluster.comparer(), plan.seen())),
                 () -> cluster.snapshot(plan.seen().self().address()));
-        return CommandReport.of("saved " + saved.summary(), Map.of("saved", true, "snapshot", saved.toJsonTree()));
+        List<SnapshotName> names = session.invocation().value(NAME).stream().toList();
+        for (SnapshotName name : names) {
+            snapshots.names().add(name, saved.id());
+        }
+        ListedSnapshot listed = new ListedSnapshot(saved, names, Optional.empty());
+        return CommandReport.of("saved " + listed.line(), Map.of("saved", true, "snapshot", listed.json()));
     }
 }

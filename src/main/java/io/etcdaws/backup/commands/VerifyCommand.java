@@ -4,6 +4,7 @@ import io.etcdaws.backup.BackupInventoryBuilder;
 import io.etcdaws.backup.V2KeyDetector;
 import io.etcdaws.backup.drill.LocalRestoreDrill;
 import io.etcdaws.backup.ports.BackupAccess;
+import io.etcdaws.backup.rules.SnapshotName;
 import io.etcdaws.backup.rules.restore.DataName;
 import io.etcdaws.backup.snapshot.RestoreDrill;
 import io.etcdaws.backup.snapshot.Snapshot;
@@ -36,7 +37,7 @@ public final class VerifyCommand implements MutatingCommand<VerifyCommand.Plan> 
                         "snapshot verify",
                         "Prove that a snapshot can be restored: start etcd with it on this machine, isolated from the"
                                 + " cluster, and compare its keys with the cluster's.")
-                .withArgument("ID", "A snapshot's id, as listed, or latest, which is the default.")
+                .withArgument("ID", "A snapshot's id or name, as listed, or latest, which is the default.")
                 .withOptions(BackupAccess.FROM, BackupAccess.AS_OF, CommonOptions.CONFIG, CommonOptions.TIMEOUT)
                 .withExample("snapshot verify", "Test the newest snapshot.")
                 .withExample(
@@ -67,7 +68,7 @@ public final class VerifyCommand implements MutatingCommand<VerifyCommand.Plan> 
     private static Snapshot find(BackupAccess.Opened opened, Optional<String> name)
             throws IOException, CommandFailedException {
         Optional<SnapshotId> id = name.isPresent()
-                ? SnapshotId.parse(name.get())
+                ? idOf(name.get(), opened.backup().files())
                 : new BackupInventoryBuilder(opened.backup()).toVerify(opened.seen());
         Optional<Snapshot> found = id.isPresent() ? opened.backup().files().find(id.get()) : Optional.empty();
         boolean isOwn = opened.seen().isPresent();
@@ -80,6 +81,12 @@ public final class VerifyCommand implements MutatingCommand<VerifyCommand.Plan> 
                 ExitCode.CONFIGURATION,
                 "there is no snapshot " + name.orElse("yet"),
                 name.isEmpty() && isOwn ? Fix.of("save one", EtcdAwsCommand.SAVE_SNAPSHOT) : list));
+    }
+
+    private static Optional<SnapshotId> idOf(String text, SnapshotRepository snapshots)
+            throws IOException, CommandFailedException {
+        Optional<SnapshotName> name = SnapshotName.parse(text);
+        return name.isPresent() ? snapshots.names().find(name.get()) : SnapshotId.parse(text);
     }
 
     @Override

@@ -37,6 +37,15 @@ public record ChangeReplayer(EtcdSnapshotTool tool, Applier etcd) {
      * @param revision the revision of the database, which is above that of the changes if the snapshot had all of them, and more
      */
     public record Result(Path database, long from, long revision, ReplayHashCheck proof) {
+        /** Returns whether a recorded hash proves all revisions that the replay has added. */
+        public boolean isProven(FetchedChanges changes) {
+            return from == revision
+                    || (proof == ReplayHashCheck.SAME_KEYS
+                            && changes.hash()
+                                    .filter(it -> it.revision() == revision)
+                                    .isPresent());
+        }
+
         /** Returns a line for the operator that says what the replay of these changes has done and proven. */
         public String describe(FetchedChanges changes) {
             if (from == revision) {

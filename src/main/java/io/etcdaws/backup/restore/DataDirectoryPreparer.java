@@ -32,7 +32,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.stream.Stream;
 
 /** Makes the data directory of the new cluster, and proves that the installed etcd serves it. This affects neither the group nor this node's member. */
 record DataDirectoryPreparer(
@@ -43,17 +42,17 @@ record DataDirectoryPreparer(
      * @param data the data that the directory was made from
      * @param findings what was replayed, and whether etcd has served it, for the operator
      */
-    record Prepared(RestoreCandidate data, Path directory, List<String> findings) {}
+    record Prepared(RestoreCandidate data, Path directory, RestoreSummary.Builder findings) {}
 
     /** Describes a database file that has all the data to restore. The findings are lines for the operator. */
-    record Database(RestoreCandidate data, Path file, ReplayHashCheck proof, List<String> findings) {}
+    record Database(RestoreCandidate data, Path file, ReplayHashCheck proof, RestoreSummary.Builder findings) {}
 
     Prepared prepare(
             RestoreSource source, Database database, long highestRevision, LocalNode self, boolean revokesLeases)
             throws IOException, CommandFailedException {
-        List<String> findings = new ArrayList<>(database.findings());
+        RestoreSummary.Builder findings = new RestoreSummary.Builder().addAll(database.findings());
         RestoredLeases leases = new RestoredLeases(ports.operator(), tool, workspace);
-        findings.addAll(revokesLeases ? leases.revoke(database.file()) : leases.describe(database.file()));
+        (revokesLeases ? leases.revoke(database.file()) : leases.describe(database.file())).forEach(findings::say);
         fitQuota(database, source, findings);
         RestoreCandidate data = database.data();
         long size = Files.size(database.file());
@@ -70,7 +69,7 @@ record DataDirectoryPreparer(
             return directory;
         });
         Files.delete(database.file());
-        findings.add(tryOut(directory, source, size));
+        tryOut(directory, source, size, findings);
         return new Prepared(data, directory, findings);
     }
 
@@ -100,14 +99,16 @@ record DataDirectoryPreparer(
     }
 
     /** Shrinks the database if it is too large for etcd's quota. See {@link DatabaseQuotaFitter}. */
-    void fitQuota(Database database, RestoreSource source, List<String> findings) throws IOException {
+    void fitQuota(Database database, RestoreSource source, RestoreSummary.Builder findings) throws IOException {
+        List<String> lines = new ArrayList<>();
         OptionalLong ofSnapshot = source.description().map(Snapshot::quota).orElse(OptionalLong.empty());
         new DatabaseQuotaFitter(
                         ports.operator(),
                         tool,
                         workspace,
                         RestoreQuotaCheck.of(ports.peers().quota(), ofSnapshot))
-                .apply(database.file(), findings);
+                .apply(database.file(), lines);
+        lines.forEach(findings::say);
     }
 
     private Database fetched(RestoreSource source, SnapshotFile file) throws IOException {
@@ -123,15 +124,13 @@ record DataDirectoryPreparer(
                     "it has revision " + revision + ", but its description says "
                             + data.version().revision());
         }
-        return new Database(
-                data.at(revision),
-                file.path(),
-                ReplayHashCheck.NONE,
-                doubtAbout(source).toList());
+        return new Database(data.at(revision), file.path(), ReplayHashCheck.NONE, doubtAbout(source));
     }
 
-    private static Stream<String> doubtAbout(RestoreSource source) {
-        return source.description().flatMap(Snapshot::doubt).stream();
+    private static RestoreSummary.Builder doubtAbout(RestoreSource source) {
+        RestoreSummary.Builder lines = new RestoreSummary.Builder();
+        source.description().flatMap(Snapshot::doubt).ifPresent(lines::unproven);
+        return lines;
     }
 
     private Database replayed(RestoreSource source, Path snapshot, FetchedChanges changes) throws IOException {
@@ -139,12 +138,17 @@ record DataDirectoryPreparer(
         ChangeReplayer.Result result = ports.operator()
                 .progress("Replaying the recorded changes")
                 .during(() -> ports.machine().replay(tool).onto(snapshot, changes, directory));
+        RestoreSummary.Builder lines = new RestoreSummary.Builder();
+        if (result.isProven(changes)) {
+            lines.say(result.describe(changes));
+        } else {
+            lines.unproven(result.describe(changes));
+        }
         return new Database(
                 source.candidate().at(result.revision()),
                 result.database(),
                 result.proof(),
-                Stream.concat(Stream.of(result.describe(changes)), doubtAbout(source))
-                        .toList());
+                lines.addAll(doubtAbout(source)));
     }
 
     /** Reports a snapshot that is later than the requested moment, because clients kept writing while the snapshot began. */
@@ -171,10 +175,11 @@ record DataDirectoryPreparer(
     }
 
     /**
-     * Starts etcd with a copy of the directory, and returns the result as a line for the plan. It uses a copy, because a running etcd lets leases
+     * Starts etcd with a copy of the directory, and adds the result to the plan. It uses a copy, because a running etcd lets leases
      * expire.
      */
-    private String tryOut(Path directory, RestoreSource source, long size) throws IOException, CommandFailedException {
+    private void tryOut(Path directory, RestoreSource source, long size, RestoreSummary.Builder plan)
+            throws IOException, CommandFailedException {
         try {
             ports.machine().requireMemory(size);
             Path copy = workspace.copyTree(directory, "trial");
@@ -192,10 +197,10 @@ record DataDirectoryPreparer(
                                 .plus(". Give all nodes the login of a user who has the root role in that data, ")
                                 .plus(Rerun.THEN));
             }
-            return "The test restore has passed: an isolated etcd has started with this data";
+            plan.say("The test restore has passed: an isolated etcd has started with this data");
         } catch (RestoreDrill.Skipped e) {
             ScratchDirectory.deleteTree(workspace.file("trial"));
-            return "The test restore was skipped, because " + e.getMessage();
+            plan.unproven("The test restore was skipped, because " + e.getMessage());
         } catch (LocalResourceException e) {
             throw e;
         } catch (IOException e) {

@@ -19,8 +19,16 @@ public sealed interface RestorePlan {
      * @param directory the data directory that was made from the data, and tested
      * @param selection what the data was chosen from
      */
-    record Begin(RestoreCandidate data, Path directory, RestoreSelection selection, List<String> lines)
-            implements RestorePlan {}
+    record Begin(RestoreSummary summary, Path directory, RestoreSelection selection) implements RestorePlan {
+        public RestoreCandidate data() {
+            return summary.data();
+        }
+
+        @Override
+        public List<String> lines() {
+            return summary.lines();
+        }
+    }
 
     /**
      * The plan is to finish a restore that was interrupted.

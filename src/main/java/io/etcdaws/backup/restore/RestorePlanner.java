@@ -81,16 +81,16 @@ record RestorePlanner(
                         invocation.request().revokesLeases()));
 
         RestoreCandidate restored = prepared.data();
-        List<String> lines = new ArrayList<>(List.of("Data to restore: " + restored));
+        RestoreSummary.Builder lines = new RestoreSummary.Builder().say("Data to restore: " + restored);
         lines.addAll(prepared.findings());
-        lines.addAll(notes(restored));
-        lines.addAll(doubts);
-        revisions.with(restored).line().ifPresent(lines::add);
+        addNotes(restored, lines);
+        doubts.forEach(lines::unproven);
+        revisions.with(restored).line().ifPresent(lines::say);
         if (invocation.location().isPresent()) {
             lines.addAll(origin.lines(restored.version().revision()));
         }
         lines.addAll(losses(group, restored, seen));
-        return new RestorePlan.Begin(restored, prepared.directory(), group.choice(), lines);
+        return new RestorePlan.Begin(lines.of(restored, origin.proof()), prepared.directory(), group.choice());
     }
 
     /** A backup that fails only adds a line to the doubts, because the data may come from elsewhere. */
@@ -127,44 +127,41 @@ record RestorePlanner(
                 isComplete);
     }
 
-    private List<String> notes(RestoreCandidate chosen) throws IOException {
-        List<String> lines = new ArrayList<>();
+    private void addNotes(RestoreCandidate chosen, RestoreSummary.Builder lines) throws IOException {
         if (chosen.version().cluster().isEmpty()) {
-            lines.add("The file does not say which cluster it is from; check that it is the right one");
+            lines.unproven("The file does not say which cluster it is from; check that it is the right one");
         }
         if (chosen.name().equals(data.presentDatabase().toString()) && !data.isInUse()) {
-            lines.add(Fix.of(
+            lines.unproven(Fix.of(
                             "etcd does not run here. If it was killed, the last writes before that may be missing. To include them,"
                                     + " let etcd start first",
                             ExternalCommand.START_ETCD.here())
                     .toString());
         }
         if (!tool.raisesRevisions()) {
-            lines.add(
+            lines.say(
                     "etcd's tool is older than 3.4.27 or 3.5.10, so clients that watch keys do not notice the restore: restart them after it");
         }
-        return lines;
     }
 
     /** Returns the lines of the plan that name what the group and its backup have beyond the restored data. */
-    private static List<String> losses(RestoreSourceLoader group, RestoreCandidate restored, Observation seen)
+    private static RestoreSummary.Builder losses(RestoreSourceLoader group, RestoreCandidate restored, Observation seen)
             throws IOException, CommandFailedException {
         Optional<BackupInventoryBuilder> backup = group.backup();
         RestoreSelection selection = group.choice();
         RestoreConsent consent = selection.intent().consent();
-        List<String> hints = new ArrayList<>();
+        RestoreSummary.Builder hints = new RestoreSummary.Builder();
         Optional<LaterRecording> recorded = Optional.empty();
         // The choice reports a store that fails if it needs the changes.
         try {
             if (backup.isPresent()) {
-                earlierCluster(backup.get(), selection, restored, seen).ifPresent(hints::add);
+                earlierCluster(backup.get(), selection, restored, seen).ifPresent(hints::say);
                 recorded = laterRecording(backup.get(), restored, consent, seen);
             }
         } catch (IOException e) {
-            hints.add("Cannot tell which recorded changes will be lost: " + FileErrors.describe(e));
+            hints.unproven("Cannot tell which recorded changes will be lost: " + FileErrors.describe(e));
         }
-        return Stream.concat(group.lines(restored.version().revision(), recorded).stream(), hints.stream())
-                .toList();
+        return group.lines(restored.version().revision(), recorded).addAll(hints);
     }
 
     private static Optional<String> earlierCluster(

@@ -25,8 +25,8 @@ public record RestorePreview(
         try (RestoreWorkspace workspace = new RestoreWorkspace(scratch.resolve("work"))) {
             RestoreSourceLoader loader = new RestoreSourceResolver(ports, workspace, invocation).withoutGroup(true);
             RestoreSource source = loader.choose();
-            List<String> warnings =
-                    new ArrayList<>(loader.lines(source.candidate().version().revision()));
+            List<String> warnings = new ArrayList<>(
+                    loader.lines(source.candidate().version().revision()).lines());
             source.description().flatMap(Snapshot::doubt).ifPresent(warnings::add);
             return new RestorePreview(
                     source.candidate(),

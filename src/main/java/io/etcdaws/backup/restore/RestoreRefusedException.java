@@ -8,15 +8,19 @@ import java.util.Optional;
 
 /** Ends a command because of a {@link RestoreRefusal}. */
 public final class RestoreRefusedException extends CommandFailedException {
-    private final transient Optional<RestoreCandidate> offered;
+    private final transient RestoreRefusal refusal;
 
-    RestoreRefusedException(ExitCode exitCode, RestoreRefusal refusal) {
+    public RestoreRefusedException(ExitCode exitCode, RestoreRefusal refusal) {
         super(exitCode, refusal.problem());
-        this.offered = refusal.offered();
+        this.refusal = refusal;
+    }
+
+    public RestoreRefusal refusal() {
+        return refusal;
     }
 
     /** Returns the data that the advised command uses, or empty if no data is offered. */
     public Optional<RestoreCandidate> offered() {
-        return offered;
+        return refusal.offered();
     }
 }

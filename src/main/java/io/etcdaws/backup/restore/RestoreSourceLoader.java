@@ -39,7 +39,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -322,18 +321,22 @@ final class RestoreSourceLoader {
      * Returns the lines of the plan that say what the chosen data loses. The caller passes the revision, because that of a file is only known after
      * it was read.
      */
-    List<String> lines(long revision) throws CommandFailedException, IOException {
+    RestoreSummary.Builder lines(long revision) throws CommandFailedException, IOException {
         return lines(revision, Optional.empty());
     }
 
     /** The same for a restore, which also gives up the later changes in the group's backup. */
-    List<String> lines(long revision, Optional<LaterRecording> recorded) throws CommandFailedException, IOException {
+    RestoreSummary.Builder lines(long revision, Optional<LaterRecording> recorded)
+            throws CommandFailedException, IOException {
         AuthChangeRanking data = chosen();
-        return Stream.of(
-                        intent.until().proof().map(TimeProof::line).stream(),
-                        choice().lines(data.data().at(revision), recorded).stream(),
-                        data.warnings().stream())
-                .flatMap(it -> it)
-                .toList();
+        RestoreSummary.Builder lines = new RestoreSummary.Builder();
+        proof().map(TimeProof::line).ifPresent(lines::say);
+        choice().losses(data.data().at(revision), recorded).forEach(lines::add);
+        data.warnings().forEach(lines::add);
+        return lines;
+    }
+
+    Optional<TimeProof> proof() {
+        return intent.until().proof();
     }
 }

@@ -242,7 +242,7 @@ final class RestoreSourceResolver {
         }
     }
 
-    /** Finds data by the path of a database, an instance's id, a snapshot's id, or the name of a file. */
+    /** Finds data by the path of a database, an instance's id, a snapshot's id or name, or the name of a file. */
     private RestoreSource named(NodeDataFinder nodes) throws CommandFailedException, IOException {
         DataName name = invocation.request().source();
         Optional<RestoreSource> onNode = nodes.find(name.toString());
@@ -252,6 +252,15 @@ final class RestoreSourceResolver {
         boolean isFile = Files.exists(Path.of(name.toString()));
         if (name instanceof DataName.OfSnapshot snapshot && !isFile) {
             return stored(snapshot.id(), nodes.seen());
+        }
+        if (name instanceof DataName.OfNamedSnapshot snapshot && !isFile) {
+            Optional<BackupReader> backup = ownBackup(nodes.seen());
+            Optional<SnapshotId> id = backup.isEmpty()
+                    ? Optional.empty()
+                    : backup.get().files().names().find(snapshot.name());
+            if (id.isPresent()) {
+                return stored(id.get(), nodes.seen());
+            }
         }
         if (name instanceof DataName.OfInstance instance && !isFile) {
             throw new CommandFailedException(
@@ -319,6 +328,9 @@ final class RestoreSourceResolver {
             throw new CommandFailedException(
                     ExitCode.CONFIGURATION,
                     "there is no file " + file
+                            + (invocation.request().source() instanceof DataName.OfNamedSnapshot
+                                    ? ", and no snapshot of that name"
+                                    : "")
                             + SimilarNameFinder.nearest(
                                             invocation.request().source().toString(),
                                             List.of(DataName.LATEST.toString()))

@@ -11,7 +11,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -28,7 +27,14 @@ public record SnapshotExporter(
         Path scratch) {
 
     /** Holds a complete snapshot in the scratch directory, and the lines to show to the operator. */
-    public record Made(Path snapshot, long revision, List<String> lines) {
+    public record Made(Path snapshot, RestoreSummary summary) {
+        public long revision() {
+            return summary.data().version().revision();
+        }
+
+        public List<String> lines() {
+            return summary.lines();
+        }
 
         /** Moves the snapshot atomically to a file, which must not exist yet. */
         public void moveTo(Path file) throws IOException {
@@ -49,12 +55,14 @@ public record SnapshotExporter(
                     : resolver.withoutGroup(false);
             DataDirectoryPreparer preparer = new DataDirectoryPreparer(ports, tool, workspace, node.policy());
             return loader.use(preparer, (source, database) -> {
-                List<String> lines = new ArrayList<>(database.findings());
+                RestoreSummary.Builder lines = new RestoreSummary.Builder()
+                        .say("Data to export: " + database.data())
+                        .addAll(database.findings());
                 if (source.changes().isPresent()) {
                     preparer.fitQuota(database, source, lines);
                 }
                 lines.addAll(loader.lines(database.data().version().revision()));
-                return finish(database, lines);
+                return finish(database, lines.of(database.data(), loader.proof()));
             });
         }
     }
@@ -66,19 +74,19 @@ public record SnapshotExporter(
     private boolean needsGroup(DataDirectorySwap own) throws IOException {
         DataName name = invocation.request().source();
         Path file = Path.of(name.toString()).toAbsolutePath().normalize();
-        boolean isId = name instanceof DataName.OfSnapshot || name instanceof DataName.OfInstance;
+        boolean isId = name instanceof DataName.OfSnapshot
+                || name instanceof DataName.OfNamedSnapshot
+                || name instanceof DataName.OfInstance;
         return invocation.request().isLatest()
                 || (isId && invocation.location().isEmpty() && !Files.exists(file))
                 || (file.equals(own.presentDatabase()) && own.isInUse());
     }
 
-    private Made finish(DataDirectoryPreparer.Database database, List<String> lines) throws IOException {
-        long revision = database.data().version().revision();
+    private Made finish(DataDirectoryPreparer.Database database, RestoreSummary summary) throws IOException {
         Path snapshot = ports.operator().progress("Computing the checksum").during(() -> {
             SnapshotFile.addChecksum(database.file());
             return Files.move(database.file(), scratch.resolve("snapshot"));
         });
-        lines.add(0, "Data to export: " + database.data());
-        return new Made(snapshot, revision, lines);
+        return new Made(snapshot, summary);
     }
 }

@@ -99,6 +99,12 @@ public record RestorableRanges(List<Span> spans, boolean endsInGap, List<ChangeF
         return spans.stream().reduce((earlier, later) -> later);
     }
 
+    public Optional<Span> around(long revision) {
+        return spans.stream()
+                .filter(it -> it.firstRevision() <= revision && revision <= it.lastRevision())
+                .findFirst();
+    }
+
     public int gaps() {
         return Math.max(0, spans.size() - 1) + (endsInGap ? 1 : 0);
     }

@@ -32,17 +32,17 @@ public final class SnapshotRetention {
      *
      * @param readable with their revisions
      * @param withData those that have a file with data, with or without a description
-     * @param notUnderstood those that have a file that this version cannot read. They are never deleted
+     * @param alwaysKept those that have a name, or a file that this version cannot read. They are never deleted
      */
     public static Set<SnapshotId> unneeded(
-            Map<SnapshotId, Long> readable, List<SnapshotId> withData, List<SnapshotId> notUnderstood, Instant now) {
+            Map<SnapshotId, Long> readable, List<SnapshotId> withData, List<SnapshotId> alwaysKept, Instant now) {
         List<SnapshotId> past =
                 readable.keySet().stream().filter(id -> !id.at().isAfter(now)).toList();
         List<SnapshotId> incomplete =
                 withData.stream().filter(id -> !readable.containsKey(id)).toList();
         Set<SnapshotId> unneeded = new HashSet<>(expired(past));
         unneeded.addAll(abandoned(incomplete, past));
-        notUnderstood.forEach(unneeded::remove);
+        alwaysKept.forEach(unneeded::remove);
         unneeded.removeAll(highestRevisions(readable));
         return unneeded;
     }

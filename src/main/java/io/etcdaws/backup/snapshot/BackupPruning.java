@@ -115,6 +115,15 @@ public final class BackupPruning {
         return catalog.problem();
     }
 
+    /** Deletes one snapshot if it is no longer needed, and returns whether it has done so. */
+    public boolean deleteIfUnneeded(SnapshotId id) throws IOException {
+        if (!unneeded.contains(id)) {
+            return false;
+        }
+        new SnapshotDeleter(snapshots).delete(List.of(id), deleted -> {});
+        return true;
+    }
+
     /** Deletes what is no longer needed, and tells what it was. Fails at the end if something could not be deleted or read. */
     public void delete(Consumer<SnapshotId> deleted, Consumer<Changes> deletedChanges) throws IOException {
         delete(deleted, deletedChanges, () -> {});

@@ -28,12 +28,13 @@ record SnapshotDeleter(SnapshotRepository snapshots, SnapshotStore store, String
 
     /** Returns the snapshots that are no longer needed, unless recorded changes build on them: see {@link BackupPruning}. */
     List<SnapshotId> unneeded(SnapshotCatalog catalog, Instant now) throws IOException {
-        List<SnapshotId> notUnderstood = Stream.concat(
+        List<SnapshotId> kept = Stream.concat(
                         catalog.unreadable().stream().map(SnapshotCatalog.Unreadable::id),
-                        snapshots.ids(SnapshotRepository::isUnknown))
+                        snapshots.ids(
+                                ending -> SnapshotRepository.isUnknown(ending) || SnapshotNameFiles.isName(ending)))
                 .toList();
         return SnapshotRetention.unneeded(
-                        catalog.revisions(), snapshots.ids(DATA::equals).toList(), notUnderstood, now)
+                        catalog.revisions(), snapshots.ids(DATA::equals).toList(), kept, now)
                 .stream()
                 .sorted(NEWEST_FIRST)
                 .toList();

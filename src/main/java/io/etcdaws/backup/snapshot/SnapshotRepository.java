@@ -325,7 +325,8 @@ public final class SnapshotRepository {
     /** Returns whether a file with this ending may come from a later version. */
     static boolean isUnknown(String ending) {
         return !List.of(DATA, DESCRIPTION, DrillNotes.DRILLED, DrillNotes.FAILED)
-                .contains(ending);
+                        .contains(ending)
+                && !SnapshotNameFiles.isName(ending);
     }
 
     /** Returns the description of a snapshot, or empty if there is no such snapshot. Fails if the description cannot be read. */
@@ -385,6 +386,10 @@ public final class SnapshotRepository {
 
     SuspectSnapshotMarkers marks() {
         return marks;
+    }
+
+    public SnapshotNameFiles names() {
+        return new SnapshotNameFiles(this);
     }
 
     public DrillNotes drillNotes() {

@@ -84,7 +84,7 @@ public record CommandRunner(CommandTree commands, Map<String, String> environmen
             }
             return command.run(session);
         } catch (CommandFailedException e) {
-            return CommandReport.NOTHING.failing(e.exitCode(), e.problem());
+            return CommandReport.of("", e.details()).failing(e.exitCode(), e.problem());
         } catch (CredentialsException e) {
             return failed(ExitCode.CONFIGURATION, e);
         } catch (EtcdException e) {

@@ -1,6 +1,7 @@
 package io.etcdaws.startup.wiring;
 
 import io.etcdaws.backup.commands.BootstrapCommand;
+import io.etcdaws.backup.commands.DeleteCommand;
 import io.etcdaws.backup.commands.ExportCommand;
 import io.etcdaws.backup.commands.HistoryCommand;
 import io.etcdaws.backup.commands.InspectCommand;
@@ -80,6 +81,7 @@ public final class CommandRegistry {
                 new InspectCommand(),
                 new VerifyCommand(),
                 new PruneCommand(),
+                new DeleteCommand(),
                 new RestoreCommand(),
                 new BootstrapCommand(),
                 new ExportCommand(),

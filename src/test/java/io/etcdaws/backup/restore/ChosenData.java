@@ -27,7 +27,8 @@ public record ChosenData(DataStateVersion version, Map<String, String> keys, Lis
                             RestoreExecutor.Invocation.unattended(command, Duration.ZERO))
                     .withoutGroup(false);
             RestoreSource source = loader.choose();
-            List<String> warnings = loader.lines(source.candidate().version().revision());
+            List<String> warnings =
+                    loader.lines(source.candidate().version().revision()).lines();
             Map<String, String> keys;
             try (InputStream data = source.opener().open()) {
                 keys = keysIn(SnapshotFile.unpack("snapshot", data, workspace.file("database"), Long.MAX_VALUE)

@@ -12,7 +12,7 @@ import java.util.function.Function;
  * Corrects the choice of the latest data for users and roles, whose changes raise no revision. Among data with the same revision, the data with the
  * latest users wins. A warning names other data that has later users.
  */
-public record AuthChangeRanking(RestoreCandidate data, List<String> warnings) {
+public record AuthChangeRanking(RestoreCandidate data, List<DataLoss> warnings) {
     private static final long NEVER_CHANGED = DatabaseStatus.usersVersion(1, false);
 
     /**
@@ -23,7 +23,7 @@ public record AuthChangeRanking(RestoreCandidate data, List<String> warnings) {
      */
     public static AuthChangeRanking of(
             RestoreCandidate chosen, RestoreSelection selection, Function<RestoreCandidate, OptionalLong> versions) {
-        List<String> warnings = new ArrayList<>();
+        List<DataLoss> warnings = new ArrayList<>();
         Map<RestoreCandidate, Long> rivals = new LinkedHashMap<>();
         for (RestoreCandidate rival : rivalsOf(chosen, selection)) {
             OptionalLong version = versions.apply(rival);
@@ -47,9 +47,10 @@ public record AuthChangeRanking(RestoreCandidate data, List<String> warnings) {
                 .orElse(Map.entry(chosen, ofChosen.getAsLong()));
         rivals.entrySet().stream()
                 .filter(it -> it.getValue() > best.getValue())
-                .forEach(it -> warnings.add(
+                .forEach(it -> warnings.add(DataLoss.newer(
+                        DataLoss.Need.NOTHING,
                         "Later changes of users or roles will be lost. Make them again after the restore. They are in "
-                                + it.getKey()));
+                                + it.getKey())));
         return new AuthChangeRanking(best.getKey(), warnings);
     }
 
@@ -70,8 +71,10 @@ public record AuthChangeRanking(RestoreCandidate data, List<String> warnings) {
         return one.version().revision() == other.version().revision();
     }
 
-    private static String unreadable(RestoreCandidate data) {
-        return "Cannot compare the users and roles of " + data
-                + ". If they have changed lately, check them after the restore";
+    private static DataLoss unreadable(RestoreCandidate data) {
+        return DataLoss.unread(
+                DataLoss.Need.NOTHING,
+                "Cannot compare the users and roles of " + data
+                        + ". If they have changed lately, check them after the restore");
     }
 }

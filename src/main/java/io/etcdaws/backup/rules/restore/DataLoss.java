@@ -60,7 +60,7 @@ public record DataLoss(Finding finding, Need need, String text, Fix remedy) {
         }
     }
 
-    static DataLoss newer(Need need, String text) {
+    public static DataLoss newer(Need need, String text) {
         return newer(need, text, Fix.NONE);
     }
 
@@ -68,7 +68,7 @@ public record DataLoss(Finding finding, Need need, String text, Fix remedy) {
         return new DataLoss(Finding.NEWER_DATA, need, text, remedy);
     }
 
-    static DataLoss unread(Need need, String text) {
+    public static DataLoss unread(Need need, String text) {
         return unread(need, text, Fix.NONE);
     }
 

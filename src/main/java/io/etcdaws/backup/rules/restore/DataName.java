@@ -1,5 +1,6 @@
 package io.etcdaws.backup.rules.restore;
 
+import io.etcdaws.backup.rules.SnapshotName;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.etcd.SnapshotId;
 import java.util.stream.Stream;
@@ -22,6 +23,14 @@ public sealed interface DataName {
         @Override
         public String toString() {
             return id.toString();
+        }
+    }
+
+    /** Names a snapshot in the group's backup by the name that an operator has given to it. A file of that name comes first, as it does for an id. */
+    record OfNamedSnapshot(SnapshotName name) implements DataName {
+        @Override
+        public String toString() {
+            return name.text();
         }
     }
 
@@ -54,6 +63,7 @@ public sealed interface DataName {
                 .findFirst()
                 .or(() -> SnapshotId.parse(text).map(OfSnapshot::new))
                 .or(() -> InstanceId.fromName(text).map(OfInstance::new))
+                .or(() -> SnapshotName.parse(text).map(OfNamedSnapshot::new))
                 .orElseGet(() -> new Place(text));
     }
 

@@ -27,6 +27,16 @@ public record RestoreRefusal(Cause cause, Problem problem, List<DataLoss> losses
         }
     }
 
+    /** Returns this refusal in other words. It loses its alternative if they no longer advise it. */
+    public RestoreRefusal toldAs(Problem other) {
+        return new RestoreRefusal(
+                cause,
+                other,
+                losses,
+                alternative.filter(
+                        it -> other.fix().commands().contains(it.request().commandLine())));
+    }
+
     /** Returns the data of the alternative. */
     public Optional<RestoreCandidate> offered() {
         return alternative.map(Alternative::data);

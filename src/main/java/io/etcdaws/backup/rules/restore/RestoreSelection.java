@@ -64,11 +64,11 @@ public final class RestoreSelection {
     }
 
     /**
-     * Returns the lines of the plan that say what the data would lose. The caller passes the data, because its revision may only be known after it
+     * Returns what the data would lose. The caller passes the data, because its revision may only be known after it
      * was read.
      */
-    public List<String> lines(RestoreCandidate data, Optional<LaterRecording> recorded) {
-        return lossRules.of(data, recorded).stream().map(DataLoss::line).toList();
+    public List<DataLoss> losses(RestoreCandidate data, Optional<LaterRecording> recorded) {
+        return lossRules.of(data, recorded);
     }
 
     /** Returns the data to recommend, or empty if none is usable. Suspect data comes last, unless the operator has asked for it. */

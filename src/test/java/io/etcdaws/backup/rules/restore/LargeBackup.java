@@ -70,6 +70,8 @@ public final class LargeBackup {
                 selection
                         .best()
                         .map(it -> List.of(
-                                selection.lines(it, Optional.empty()), selection.requestFor(it), selection.limit(it))));
+                                selection.losses(it, Optional.empty()),
+                                selection.requestFor(it),
+                                selection.limit(it))));
     }
 }

@@ -177,7 +177,11 @@ class RestoreSelectionTest {
     }
 
     private String warnings(RestoreCandidate chosen) {
-        return String.join("\n", choice().lines(chosen, Optional.empty()));
+        return String.join(
+                "\n",
+                choice().losses(chosen, Optional.empty()).stream()
+                        .map(DataLoss::line)
+                        .toList());
     }
 
     @Test
@@ -332,8 +336,11 @@ class RestoreSelectionTest {
         AuthChangeRanking users = byUsers(Map.of(replayed, 5, own, 7));
 
         assertEquals(replayed, users.data());
-        assertTrue(users.warnings().get(0).startsWith("Cannot compare the users and roles of the data on i-0000000b"));
-        assertTrue(users.warnings().get(1).endsWith("They are in " + own));
+        assertTrue(users.warnings()
+                .get(0)
+                .text()
+                .startsWith("Cannot compare the users and roles of the data on i-0000000b"));
+        assertTrue(users.warnings().get(1).text().endsWith("They are in " + own));
     }
 
     @Test
@@ -781,7 +788,9 @@ class RestoreSelectionTest {
 
         for (long recorded : List.of(55L, 61L)) {
             DataStateVersion end = new DataStateVersion(snapshot.version().cluster(), recorded, Samples.T0);
-            List<String> lines = choice().lines(snapshot, Optional.of(new LaterRecording(end, Fix.NONE)));
+            List<String> lines = choice().losses(snapshot, Optional.of(new LaterRecording(end, Fix.NONE))).stream()
+                    .map(DataLoss::line)
+                    .toList();
             assertEquals(
                     List.of("Later changes that will be lost: revisions 11 to " + Math.max(60, recorded)),
                     lines.stream()

@@ -1,0 +1,101 @@
+package io.etcdaws.backup.commands;
+
+import io.etcdaws.backup.restore.RestorePlan;
+import io.etcdaws.backup.restore.RestoreRefusedException;
+import io.etcdaws.backup.restore.RestoreSummary;
+import io.etcdaws.backup.rules.DataStateVersion;
+import io.etcdaws.backup.rules.restore.DataLoss;
+import io.etcdaws.backup.rules.restore.RestoreCandidate;
+import io.etcdaws.backup.rules.restore.RestoreRefusal;
+import io.etcdaws.model.advice.ShellCommand;
+import io.etcdaws.platform.CommandFailedException;
+import io.etcdaws.platform.ExitCode;
+import java.util.LinkedHashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+
+/** Builds the fields that {@code restore} and {@code export} print with {@code --output json}. docs/restore.md describes them. */
+final class RestoreJson {
+    private record Finding(String finding, String text) {
+        static Finding of(DataLoss loss) {
+            return new Finding(wordOf(loss.finding()), loss.text());
+        }
+    }
+
+    private RestoreJson() {}
+
+    /** The data of an interrupted restore was chosen by its first run, so that plan has only its lines. */
+    static Map<String, Object> of(RestorePlan plan) {
+        return plan instanceof RestorePlan.Begin begin
+                ? of(begin.summary())
+                : new LinkedHashMap<>(Map.of("plan", plan.lines()));
+    }
+
+    static Map<String, Object> of(RestoreSummary summary) {
+        Map<String, Object> json = new LinkedHashMap<>(Map.of("plan", summary.lines()));
+        json.putAll(of(summary.data()));
+        summary.proof().ifPresent(proof -> {
+            proof.completeUntil().ifPresent(it -> json.put("provenUntil", it.toString()));
+            json.put("includingRevision", proof.including());
+        });
+        Predicate<DataLoss> isLost = it -> it.finding() == DataLoss.Finding.NEWER_DATA;
+        json.put(
+                "lost",
+                summary.findings().stream().filter(isLost).map(Finding::of).toList());
+        json.put(
+                "unproven",
+                summary.findings().stream()
+                        .filter(isLost.negate())
+                        .map(Finding::of)
+                        .toList());
+        return json;
+    }
+
+    /** The time of a file only says when it was copied, and its revision is unknown until it was read. */
+    private static Map<String, Object> of(RestoreCandidate data) {
+        DataStateVersion version = data.version();
+        Map<String, Object> source = new TreeMap<>(Map.of("name", data.baseName(), "kind", kindOf(data)));
+        version.cluster().ifPresent(it -> source.put("cluster", it.toString()));
+        Map<String, Object> json = new LinkedHashMap<>(Map.of("source", source));
+        if (version.revision() > 0) {
+            json.put("revision", version.revision());
+        }
+        version.cluster().ifPresent(any -> json.put("time", version.at().toString()));
+        return json;
+    }
+
+    private static String kindOf(RestoreCandidate data) {
+        return switch (data.kind()) {
+            case SNAPSHOT, BEFORE_RESTORE, SUSPECT, UNDESCRIBED -> "snapshot";
+            case CHANGES -> "snapshot-with-changes";
+            case DATABASE, RUNNING_MEMBER, OUT_OF_REACH -> "member";
+            case GIVEN -> data.version().cluster().isPresent() ? "other-backup" : "file";
+        };
+    }
+
+    /** Returns the field {@code refusal}, or no field if the failure is no refusal. {@code configured} completes an advised command. */
+    static Map<String, Object> ofFailure(CommandFailedException failure, UnaryOperator<ShellCommand> configured) {
+        if (!(failure instanceof RestoreRefusedException refused)) {
+            return failure.exitCode() == ExitCode.REFUSED ? Map.of("refusal", Map.of("kind", "other")) : Map.of();
+        }
+        RestoreRefusal refusal = refused.refusal();
+        Map<String, Object> json = new LinkedHashMap<>(Map.of("kind", wordOf(refusal.cause())));
+        json.put("findings", refusal.losses().stream().map(Finding::of).toList());
+        refusal.alternative().ifPresent(it -> {
+            Map<String, Object> alternative = of(it.data());
+            ShellCommand command = configured.apply(it.request().commandLine());
+            alternative.put("command", command.line());
+            alternative.put("words", command.words());
+            it.on().ifPresent(instance -> alternative.put("on", instance.toString()));
+            json.put("alternative", alternative);
+        });
+        return Map.of("refusal", json);
+    }
+
+    private static String wordOf(Enum<?> constant) {
+        return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+}
