@@ -7,6 +7,7 @@ import io.etcdaws.model.aws.ScalingProcess;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.Member;
+import io.etcdaws.model.tag.BackupLocationsTag;
 import io.etcdaws.model.tag.OperatorPause;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -30,6 +31,7 @@ public record ScalingGroup(
         Optional<ClusterTag> clusterTag,
         Map<InstanceId, Integer> weights,
         Optional<OperatorPause> lastPause,
+        BackupLocationsTag backups,
         TagKeys tagKeys,
         Set<ScalingProcess> suspended) {
     /**
@@ -67,16 +69,26 @@ public record ScalingGroup(
 
     /** A group with one cluster, whose desired capacity counts instances. */
     public ScalingGroup(String name, int desiredCapacity, List<Instance> instances, Optional<ClusterTag> clusterTag) {
-        this(name, desiredCapacity, instances, clusterTag, Map.of(), Optional.empty(), TagKeys.DEFAULT, Set.of());
+        this(
+                name,
+                desiredCapacity,
+                instances,
+                clusterTag,
+                Map.of(),
+                Optional.empty(),
+                BackupLocationsTag.NONE,
+                TagKeys.DEFAULT,
+                Set.of());
     }
 
     public ScalingGroup withInstances(List<Instance> others) {
-        return new ScalingGroup(name, desiredCapacity, others, clusterTag, weights, lastPause, tagKeys, suspended);
+        return new ScalingGroup(
+                name, desiredCapacity, others, clusterTag, weights, lastPause, backups, tagKeys, suspended);
     }
 
     ScalingGroup withTag(ClusterTag other) {
         return new ScalingGroup(
-                name, desiredCapacity, instances, Optional.of(other), weights, lastPause, tagKeys, suspended);
+                name, desiredCapacity, instances, Optional.of(other), weights, lastPause, backups, tagKeys, suspended);
     }
 
     /**

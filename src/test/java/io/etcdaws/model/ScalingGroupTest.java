@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.etcdaws.membership.rules.Lines;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
+import io.etcdaws.model.tag.BackupLocationsTag;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -51,6 +52,7 @@ class ScalingGroupTest {
                 Optional.empty(),
                 weights,
                 Optional.empty(),
+                BackupLocationsTag.NONE,
                 ScalingGroup.TagKeys.DEFAULT,
                 Set.of());
 

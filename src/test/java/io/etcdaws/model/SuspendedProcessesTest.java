@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.etcdaws.membership.rules.Lines;
 import io.etcdaws.model.aws.ScalingProcess;
+import io.etcdaws.model.tag.BackupLocationsTag;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -37,6 +38,7 @@ class SuspendedProcessesTest {
                 Optional.empty(),
                 Map.of(),
                 Optional.empty(),
+                BackupLocationsTag.NONE,
                 ScalingGroup.TagKeys.DEFAULT,
                 Stream.of(suspended.split(" ", -1))
                         .flatMap(it -> ScalingProcess.named(it).stream())

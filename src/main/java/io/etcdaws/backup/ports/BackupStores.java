@@ -40,6 +40,11 @@ public sealed class BackupStores implements RestorePorts.Stores permits BackupAc
     }
 
     @Override
+    public Optional<URI> configuredLocation() {
+        return cluster.settings().backup().snapshots().location();
+    }
+
+    @Override
     public SnapshotStore store(URI location) {
         return presentStore(location);
     }

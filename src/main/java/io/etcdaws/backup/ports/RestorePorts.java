@@ -88,6 +88,9 @@ public record RestorePorts(Aws aws, Peers peers, Stores stores, Machine machine,
             return snapshots(observation);
         }
 
+        /** Returns this node's {@code snapshot.location}, or empty if it is not set. */
+        Optional<URI> configuredLocation();
+
         SnapshotStore store(URI location);
 
         /** Searches the bucket's versions for files of the backup that were deleted or overwritten. See {@link LostFileSearch#runPatiently}. */

@@ -9,6 +9,7 @@ import io.etcdaws.backup.store.FetchBudget;
 import io.etcdaws.membership.ClusterAccess;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.aws.LifecycleTransition;
+import io.etcdaws.model.tag.BackupLocationsTag;
 import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.cli.Progress;
@@ -68,6 +69,13 @@ public final class PeriodicRestoreAccess implements RestorePortsProvider, Restor
     @Override
     public RestoreExecutor.Target target() throws CommandFailedException {
         return RestoreExecutor.Target.toReplace(cluster.settings());
+    }
+
+    @Override
+    public String noteBackupLocations(BackupLocationsTag tag, Observation seen) throws CommandFailedException {
+        String key = BackupLocationsTag.keyBeside(seen.group().tagKeys().own());
+        return cluster.callAws(
+                actions -> actions.setTag(seen.self(), seen.group().name(), key, tag.toString()));
     }
 
     @Override

@@ -94,6 +94,9 @@ final class RestoreSourceResolver {
                     consent.again().acceptingLoss(needsToAcceptSilence(consent, seen)));
         }
         RestoreSourceLoader loader = open(until, consent, placesOf(backup, nodes));
+        loader.add(seen.group().backups().otherThan(ports.stores().configuredLocation()).stream()
+                .map(InventoryEntry.OtherLocation::new)
+                .toList());
         if (loader.backup().isPresent() && !seen.clusters().serves()) {
             loader.backup().get().backup().absentChanges().ifPresent(ports.operator()::warn);
         }

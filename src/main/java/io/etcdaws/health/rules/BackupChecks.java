@@ -4,6 +4,7 @@ import static io.etcdaws.health.rules.HealthCheckResult.failed;
 import static io.etcdaws.health.rules.HealthCheckResult.passed;
 import static io.etcdaws.health.rules.HealthCheckResult.warning;
 
+import io.etcdaws.backup.rules.BackupLocationRules;
 import io.etcdaws.backup.rules.BackupStatus;
 import io.etcdaws.backup.rules.RecordingHealth;
 import io.etcdaws.backup.rules.restore.LostBackupFiles;
@@ -60,6 +61,8 @@ record BackupChecks(Observation seen, Facts facts, DecisionPolicy.Role role) {
             results.add(noSnapshot());
         }
         stored.orphaned().ifPresent(earlier -> results.add(failed(HealthCheckName.SNAPSHOTS, earlier.problem())));
+        BackupLocationRules.disagreement(seen.group())
+                .ifPresent(it -> results.add(failed(HealthCheckName.SNAPSHOTS, it)));
         stored.unsafeNeighbor().ifPresent(it -> results.add(failed(HealthCheckName.SNAPSHOTS, it)));
         results.add(passed(
                 HealthCheckName.SNAPSHOTS,

@@ -9,6 +9,7 @@ import io.etcdaws.model.aws.LifecycleState;
 import io.etcdaws.model.aws.LifecycleState.Standing;
 import io.etcdaws.model.aws.LocalNode;
 import io.etcdaws.model.aws.ScalingProcess;
+import io.etcdaws.model.tag.BackupLocationsTag;
 import io.etcdaws.model.tag.OperatorPause;
 import io.etcdaws.platform.aws.AwsCallException.Kind;
 import java.util.ArrayList;
@@ -185,6 +186,7 @@ record GroupSearch(
                 tag,
                 weighted,
                 OperatorPause.in(tags),
+                BackupLocationsTag.in(tags, settings.group().clusterTagKey()),
                 ScalingGroup.TagKeys.in(tags, settings.group().clusterTagKey()),
                 group.suspendedProcesses().stream()
                         .flatMap(it -> ScalingProcess.named(it.processName()).stream())

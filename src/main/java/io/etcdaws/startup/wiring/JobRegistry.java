@@ -12,6 +12,7 @@ import io.etcdaws.backup.jobs.RestoreDrillJob;
 import io.etcdaws.backup.jobs.SharedBackupFacts;
 import io.etcdaws.backup.jobs.SnapshotJob;
 import io.etcdaws.backup.recovery.AutomaticRecoveryJob;
+import io.etcdaws.backup.recovery.BackupLocationJob;
 import io.etcdaws.backup.recovery.LaunchHookJob;
 import io.etcdaws.backup.recovery.RestorePortsProvider;
 import io.etcdaws.backup.recovery.SignOfLifeJob;
@@ -129,7 +130,8 @@ public final class JobRegistry implements RoundListener {
             JobEntry.of("defragment", it -> new DefragmentJob(it, it.local().disk())),
             JobEntry.of("quota", it -> new QuotaReaderJob(it, it.local().disk(), it.reports()::quota)),
             JobEntry.of(DiskSpaceJob.NAME, it -> new DiskSpaceJob(it, it.local().disk())),
-            JobEntry.of("leader", it -> new SlowLeaderJob(it, it.reports())));
+            JobEntry.of("leader", it -> new SlowLeaderJob(it, it.reports())),
+            JobEntry.of("backup-location", it -> new BackupLocationJob(it, it.restores())));
 
     /** A proxy runs these jobs instead of those of a member. */
     static final List<JobEntry<?>> OF_PROXY = List.of(

@@ -19,6 +19,7 @@ import io.etcdaws.model.aws.InstanceState;
 import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
+import io.etcdaws.model.tag.BackupLocationsTag;
 import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.datadir.EtcdSnapshotTool;
 import io.etcdaws.platform.etcd.EtcdException;
@@ -242,6 +243,11 @@ final class FailingNode extends NodeWithKeys implements RestorePortsProvider {
     @Override
     public RestoreExecutor.Target target() {
         return new RestoreExecutor.Target(directory, data, Samples.policy(DecisionPolicy.Role.MEMBER, false), false);
+    }
+
+    @Override
+    public String noteBackupLocations(BackupLocationsTag locations, Observation seen) {
+        throw new UnsupportedOperationException("no member serves in these tests");
     }
 
     @Override

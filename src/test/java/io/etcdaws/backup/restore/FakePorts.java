@@ -220,6 +220,11 @@ class FakePorts
     }
 
     @Override
+    public Optional<URI> configuredLocation() {
+        return snapshots.map(any -> URI.create("s3://bucket"));
+    }
+
+    @Override
     public SnapshotStore store(URI location) {
         return new DirectoryStore(Path.of(location.getPath()));
     }

@@ -23,6 +23,7 @@ import io.etcdaws.model.Observation;
 import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.SnapshotId;
+import io.etcdaws.model.tag.BackupLocationsTag;
 import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.aws.AwsCallException;
 import io.etcdaws.platform.etcd.MemberSnapshot;
@@ -247,6 +248,7 @@ class SharedLocationTest {
                 tag,
                 Map.of(),
                 Optional.empty(),
+                BackupLocationsTag.NONE,
                 ScalingGroup.TagKeys.in(tags, key),
                 Set.of());
     }

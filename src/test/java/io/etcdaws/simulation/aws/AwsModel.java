@@ -10,6 +10,7 @@ import io.etcdaws.model.aws.LifecycleTransition;
 import io.etcdaws.model.aws.ScalingProcess;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.HostAddress;
+import io.etcdaws.model.tag.BackupLocationsTag;
 import io.etcdaws.model.tag.OperatorPause;
 import io.etcdaws.simulation.Plan.Option;
 import io.etcdaws.simulation.Simulation;
@@ -535,6 +536,7 @@ public final class AwsModel {
                         tag,
                         weights,
                         OperatorPause.in(otherTags),
+                        BackupLocationsTag.in(otherTags, ScalingGroup.TagKeys.DEFAULT.own()),
                         ScalingGroup.TagKeys.DEFAULT,
                         Set.copyOf(suspended))));
         while (history.size() > 1 && history.getFirst().at() < world.time.now() - 2 * REMEMBERED) {

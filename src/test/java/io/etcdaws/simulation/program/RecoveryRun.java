@@ -9,6 +9,7 @@ import io.etcdaws.model.Observation;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.LifecycleTransition;
+import io.etcdaws.model.tag.BackupLocationsTag;
 import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.simulation.Simulation;
@@ -98,6 +99,12 @@ final class RecoveryRun extends SimulatedPorts implements RestorePortsProvider {
         ids.stream().sorted().forEach(id -> answer.put(id, world.aws.describe(id)));
         pass(world.calls.awsLatency());
         return answer;
+    }
+
+    @Override
+    public String noteBackupLocations(BackupLocationsTag tag, Observation seen) {
+        world.aws.setTag(BackupLocationsTag.keyBeside(seen.group().tagKeys().own()), tag.toString());
+        return "tagged the group with the location of its backup";
     }
 
     @Override

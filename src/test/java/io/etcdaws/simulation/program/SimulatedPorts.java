@@ -109,6 +109,11 @@ abstract class SimulatedPorts
     }
 
     @Override
+    public Optional<URI> configuredLocation() {
+        return Optional.of(URI.create("s3://bucket")).filter(it -> world.plan.has(Plan.Option.SNAPSHOTS));
+    }
+
+    @Override
     public SnapshotStore store(URI location) {
         return OldBackup.URL.startsWith(location.toString()) ? OldBackup.open(world) : store();
     }

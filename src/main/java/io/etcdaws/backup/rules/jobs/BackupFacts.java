@@ -238,6 +238,17 @@ public record BackupFacts<S>(
         return recording.filter(step -> !step.at().isBefore(time));
     }
 
+    // The job "backup-location" uses this rule.
+
+    /** Returns whether this node has seen a snapshot of its cluster in the store, and has nothing to save that is overdue or fails. */
+    public boolean backupWorks() {
+        return !backupFails()
+                && scheduled
+                        .filter(it -> it.listing().newest().isPresent() && !it.saving())
+                        .isPresent()
+                && recording.flatMap(Recording::request).isEmpty();
+    }
+
     // The job "recovery" uses this rule.
 
     /** Returns the signs of life that this process remembers. The store may have failed to take them. */

@@ -59,6 +59,7 @@ final class DataLossRules {
                         unusable(data),
                         inventory.all(InventoryEntry.Hidden.class).map(it -> hidden(it, data)),
                         unexamined(),
+                        otherLocations(),
                         laterCluster(data).stream(),
                         doubts(data),
                         laterSuspect(data).stream(),
@@ -181,6 +182,34 @@ final class DataLossRules {
         return !(intent instanceof RestoreIntent.Named)
                 && isInMoment
                 && hidden.mayBeLaterThan(data.version(), inventory.tag());
+    }
+
+    /** The members of a cluster that serves have all writes, wherever its backup is. */
+    Stream<DataLoss> otherLocations() {
+        return inventory.group().filter(seen -> !seen.clusters().serves()).stream()
+                .flatMap(
+                        seen -> inventory
+                                .all(InventoryEntry.OtherLocation.class)
+                                .map(InventoryEntry.OtherLocation::entry)
+                                .map(
+                                        other -> DataLoss.unread(
+                                                unlessDeliberate(intent, Need.ACCEPTED_LOSS),
+                                                "newer data may exist in " + other.location() + ", where " + other.by()
+                                                        + " has saved the group's backup. This node has another snapshot.location",
+                                                other.urlOf(seen.group().name())
+                                                        .map(url -> Fix.of(
+                                                                "if that location is right, correct the setting, also in the launch template. To use that backup now, run",
+                                                                intent.consent()
+                                                                        .again()
+                                                                        .withData(
+                                                                                new DataName.Place(url),
+                                                                                intent.consent()
+                                                                                        .request()
+                                                                                        .until())
+                                                                        .commandLine()))
+                                                        .orElse(
+                                                                Fix.of(
+                                                                        "if that location is right, correct the setting, also in the launch template")))));
     }
 
     private Stream<DataLoss> unexamined() {

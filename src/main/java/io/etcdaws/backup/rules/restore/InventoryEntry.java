@@ -8,6 +8,7 @@ import io.etcdaws.model.check.SafetyCheckResult;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.SnapshotId;
+import io.etcdaws.model.tag.BackupLocationsTag;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -27,6 +28,7 @@ public sealed interface InventoryEntry
                 InventoryEntry.Unexamined,
                 InventoryEntry.StoreFault,
                 InventoryEntry.Skipped,
+                InventoryEntry.OtherLocation,
                 InventoryEntry.Recorded,
                 InventoryEntry.Reached,
                 InventoryEntry.Outsider,
@@ -122,6 +124,9 @@ public sealed interface InventoryEntry
 
     /** The store has failed to deliver some of its files, so a later command may find better data. Other entries say what is missing. */
     record StoreFault() implements InventoryEntry {}
+
+    /** The group's tag names a backup in another place than this node's {@code snapshot.location}. */
+    record OtherLocation(BackupLocationsTag.Entry entry) implements InventoryEntry {}
 
     /** Some data was skipped because it cannot be used, but it hides no newer data. */
     record Skipped(String why) implements InventoryEntry {}

@@ -140,6 +140,7 @@ record RestoreRefusalFormatter(RestoreSelection selection, RestoreCandidateRanki
                     .orElse(Fix.NONE);
             inventory.whyIncomplete().ifPresent(why -> reasons.add(foundNone("etcd-aws " + why, toTry)));
         }
+        lossRules.otherLocations().forEach(it -> reasons.add(DataLoss.unread(Need.OTHER_DATA, it.text(), it.remedy())));
         return reasons.stream().distinct().toList();
     }
 

@@ -32,7 +32,8 @@ public record IamPermissions(String partition, String region, String account, St
                             "aws:TagKeys",
                             "etcd-aws:cluster-id",
                             "etcd-aws:pause",
-                            "etcd-aws:pause-seen")
+                            "etcd-aws:pause-seen",
+                            "etcd-aws:backup")
                     .onlyIf("Null", "aws:TagKeys", "false"));
         }
         return List.copyOf(statements);
