@@ -7,9 +7,11 @@ import io.etcdaws.backup.snapshot.RestoreDrill;
 import io.etcdaws.platform.datadir.DamagedSnapshotException;
 import io.etcdaws.platform.datadir.DatabaseFile;
 import io.etcdaws.platform.datadir.EtcdSnapshotTool;
+import io.etcdaws.platform.datadir.WalTail;
 import io.etcdaws.platform.etcd.KeysHash;
 import io.etcdaws.platform.etcd.client.HttpEtcdClient;
 import io.etcdaws.platform.os.ScratchDirectory;
+import io.etcdaws.platform.protobuf.ProtobufWriter;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,6 +27,9 @@ public record ChangeReplayer(EtcdSnapshotTool tool, Applier etcd) {
 
     /** Applies the log of a data directory. If the log leads to the expected revision, the database file has that revision afterwards. */
     public interface Applier {
+        /** Stands for the expected revision if it is not known. */
+        long ANY_REVISION = 0;
+
         Applied apply(Path directory, long lastEntry, long expected, Optional<RecordedKeyHash> hash) throws IOException;
     }
 
@@ -104,6 +109,28 @@ public record ChangeReplayer(EtcdSnapshotTool tool, Applier etcd) {
                 : compare(applied.hash().get(), hash.orElseThrow(), database);
         ScratchDirectory.deleteTree(directory.resolve("member/wal"));
         return new Result(database, from, changes.revision(), proof);
+    }
+
+    /**
+     * Applies the requests of a member's own log to a copy of its database, and deletes that copy. The alarms stay, because etcd has refused the same
+     * requests under them.
+     *
+     * @param directory the directory for the result, which must not exist
+     */
+    public Path onto(Path copy, WalTail tail, Path directory) throws IOException {
+        tool.restoreWithoutQuorum(copy, directory);
+        Files.delete(copy);
+        long lastEntry;
+        try (WalAppender log = new WalAppender(directory)) {
+            for (WalTail.Request request : tail.requests()) {
+                log.append(new ProtobufWriter(), request.length(), request::copyTo);
+            }
+            log.commit();
+            lastEntry = log.index();
+        }
+        etcd.apply(directory, lastEntry, Applier.ANY_REVISION, Optional.empty());
+        ScratchDirectory.deleteTree(directory.resolve("member/wal"));
+        return directory.resolve(DatabaseFile.IN_DATA_DIRECTORY);
     }
 
     private static ReplayHashCheck compare(KeysHash replayed, RecordedKeyHash recorded, Path database)

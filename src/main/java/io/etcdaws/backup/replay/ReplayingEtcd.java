@@ -5,6 +5,7 @@ import io.etcdaws.platform.datadir.ScratchEtcdProcess;
 import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.etcd.KeysHash;
 import io.etcdaws.platform.etcd.client.HttpEtcdClient;
+import io.etcdaws.platform.etcd.client.MemberMetrics;
 import io.etcdaws.platform.os.Threads;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -69,13 +70,16 @@ public record ReplayingEtcd(Path program, HttpEtcdClient client) implements Chan
                             && hasApplied(scratch, etcd, lastEntry),
                     TIME_TO_APPLY,
                     "etcd does not replay the changes");
-            long reached = EtcdException.await(scratch.metrics(etcd.endpoint())).revision();
-            if (reached != revision) {
+            MemberMetrics applied = EtcdException.await(scratch.metrics(etcd.endpoint()));
+            long reached = applied.revision();
+            if (revision != ANY_REVISION && reached != revision) {
                 return new ChangeReplayer.Applied(reached, Optional.empty());
             }
             Optional<KeysHash> hash = hashAt(recorded, scratch, etcd);
             etcd.awaitDatabase(
-                    file -> file.revision() == revision, TIME_TO_WRITE, "etcd does not write the replayed changes");
+                    file -> file.revision() == reached && file.authRevision() >= applied.authRevision(),
+                    TIME_TO_WRITE,
+                    "etcd does not write the replayed changes");
             if (!hash.map(KeysHash::hash).equals(recorded.map(RecordedKeyHash::hash))) {
                 etcd.awaitCompaction();
                 hash = hashAt(recorded, scratch, etcd);

@@ -12,6 +12,9 @@ import io.etcdaws.backup.snapshot.RestoreDrill;
 import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.backup.snapshot.SnapshotFile;
 import io.etcdaws.model.DecisionPolicy;
+import io.etcdaws.model.ObservationText;
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.advice.ProblemText;
 import io.etcdaws.model.advice.ProblemText.Rerun;
 import io.etcdaws.model.advice.ProblemText.Unchanged;
@@ -21,6 +24,7 @@ import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.ProblemIOException;
 import io.etcdaws.platform.datadir.DamagedSnapshotException;
 import io.etcdaws.platform.datadir.EtcdSnapshotTool;
+import io.etcdaws.platform.datadir.WalTail;
 import io.etcdaws.platform.files.FileErrors;
 import io.etcdaws.platform.files.LocalResourceException;
 import io.etcdaws.platform.os.ScratchDirectory;
@@ -87,7 +91,7 @@ record DataDirectoryPreparer(
         SnapshotFile file = kept.isPresent() ? kept.get() : fetch(source);
         Database database = source.changes().isPresent()
                 ? replayed(source, file.path(), source.changes().get())
-                : fetched(source, file);
+                : withLog(fetched(source, file), source);
         if (until.exact() && until.revision().isPresent()) {
             long revision = database.data().version().revision();
             if (!until.includes(revision)) {
@@ -125,6 +129,34 @@ record DataDirectoryPreparer(
                             + data.version().revision());
         }
         return new Database(data.at(revision), file.path(), ReplayHashCheck.NONE, doubtAbout(source));
+    }
+
+    /** The log is read after the database was copied, so the two fit even if etcd has run meanwhile. */
+    private Database withLog(Database copy, RestoreSource source) throws IOException {
+        if (source.log().isEmpty()) {
+            return copy;
+        }
+        Path directory = workspace.file("replay");
+        try {
+            WalTail tail = WalTail.of(copy.file(), source.log().get());
+            Path applied = ports.operator()
+                    .progress("Applying the log")
+                    .during(() -> ports.machine().replay(tool).onto(copy.file(), tail, directory));
+            long revision = ChangeReplayer.revisionOf(applied);
+            return new Database(
+                    copy.data().at(revision),
+                    applied,
+                    copy.proof(),
+                    copy.findings()
+                            .say("Applied the last "
+                                    + ObservationText.count(tail.requests().size(), "request")
+                                    + " of etcd's log, up to revision " + revision));
+        } catch (IOException e) {
+            throw new ProblemIOException(new Problem(
+                    "cannot apply the last writes in " + source.log().get() + ": " + FileErrors.describe(e),
+                    Fix.of("correct that. To give up those writes, copy "
+                            + copy.data().name() + " to another file, and restore that file")));
+        }
     }
 
     private static RestoreSummary.Builder doubtAbout(RestoreSource source) {

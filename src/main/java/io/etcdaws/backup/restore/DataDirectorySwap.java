@@ -212,6 +212,13 @@ final class DataDirectorySwap {
         return databaseIn(directory);
     }
 
+    /** Returns the log of the present database, or of one that was set aside. */
+    Path logOf(Path database) {
+        return database.equals(presentDatabase())
+                ? etcdData.logDirectory()
+                : database.resolveSibling("../wal").normalize();
+    }
+
     List<Path> oldDatabases() throws IOException {
         return new SetAsideDatabases(directory).list();
     }

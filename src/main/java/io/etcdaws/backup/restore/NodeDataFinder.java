@@ -25,6 +25,7 @@ import io.etcdaws.platform.datadir.DataDifferenceNote;
 import io.etcdaws.platform.datadir.DatabaseFile;
 import io.etcdaws.platform.datadir.EtcdSnapshotTool;
 import io.etcdaws.platform.datadir.SetAsideDatabases;
+import io.etcdaws.platform.datadir.WalTail;
 import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.files.FileErrors;
 import io.etcdaws.platform.os.Threads;
@@ -263,8 +264,22 @@ final class NodeDataFinder {
                 : new RestoreCandidate(
                         path, "the data that was set aside in " + path, Kind.DATABASE, version, List.of());
         addVerdict(candidate, database);
-        sources.add(RestoreSource.of(candidate, () -> Files.newInputStream(database)));
+        RestoreSource source = RestoreSource.of(candidate, () -> Files.newInputStream(database));
+        sources.add(hasLogTail(candidate, database) ? source.withLog(data.logOf(database)) : source);
         return candidate;
+    }
+
+    private boolean hasLogTail(RestoreCandidate candidate, Path database) {
+        try {
+            WalTail tail = WalTail.of(database, data.logOf(database));
+            if (!tail.requests().isEmpty()) {
+                problems.add(new InventoryEntry.LogTail(candidate, tail.mostRevisions()));
+            }
+            return !tail.requests().isEmpty();
+        } catch (IOException e) {
+            addUnexamined(data.logOf(database), FileErrors.describe(e));
+            return false;
+        }
     }
 
     /**

@@ -12,7 +12,6 @@ import io.etcdaws.backup.rules.restore.TaggedRevisionRules;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.Observation;
-import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.tag.AutomaticRecoveryRecord;
@@ -131,13 +130,7 @@ record RestorePlanner(
         if (chosen.version().cluster().isEmpty()) {
             lines.unproven("The file does not say which cluster it is from; check that it is the right one");
         }
-        if (chosen.name().equals(data.presentDatabase().toString()) && !data.isInUse()) {
-            lines.unproven(Fix.of(
-                            "etcd does not run here. If it was killed, the last writes before that may be missing. To include them,"
-                                    + " let etcd start first",
-                            ExternalCommand.START_ETCD.here())
-                    .toString());
-        }
+
         if (!tool.raisesRevisions()) {
             lines.say(
                     "etcd's tool is older than 3.4.27 or 3.5.10, so clients that watch keys do not notice the restore: restart them after it");

@@ -24,16 +24,22 @@ import java.util.function.Supplier;
  *
  * @param description the description of the snapshot, if it is a stored one
  * @param changes the recorded changes that are replayed after the snapshot is read
+ * @param log the write-ahead log of a database whose etcd does not run, if that log has later requests
  */
 record RestoreSource(
-        RestoreCandidate candidate, Optional<Snapshot> description, Opener opener, Optional<FetchedChanges> changes) {
+        RestoreCandidate candidate,
+        Optional<Snapshot> description,
+        Opener opener,
+        Optional<FetchedChanges> changes,
+        Optional<Path> log) {
     /** Opens a snapshot in any form that {@link SnapshotFile} knows. */
     interface Opener {
         InputStream open() throws IOException, CommandFailedException;
     }
 
     static RestoreSource stored(RestoreCandidate candidate, Snapshot snapshot, SnapshotRepository snapshots) {
-        return new RestoreSource(candidate, Optional.of(snapshot), () -> snapshots.open(snapshot), Optional.empty());
+        return new RestoreSource(
+                candidate, Optional.of(snapshot), () -> snapshots.open(snapshot), Optional.empty(), Optional.empty());
     }
 
     /** Returns the source for a file. Its cluster is unknown, and so is its revision until the file is read. */
@@ -43,7 +49,7 @@ record RestoreSource(
     }
 
     static RestoreSource of(RestoreCandidate candidate, Opener opener) {
-        return new RestoreSource(candidate, Optional.empty(), opener, Optional.empty());
+        return new RestoreSource(candidate, Optional.empty(), opener, Optional.empty(), Optional.empty());
     }
 
     /** Returns the size of the database, or empty if it is not known before the data is read. */
@@ -73,11 +79,15 @@ record RestoreSource(
         return wrongInput ? ExitCode.CONFIGURATION : ExitCode.of(failure);
     }
 
+    RestoreSource withLog(Path directory) {
+        return new RestoreSource(candidate, description, opener, changes, Optional.of(directory));
+    }
+
     RestoreSource as(RestoreCandidate other) {
-        return new RestoreSource(other, description, opener, changes);
+        return new RestoreSource(other, description, opener, changes, log);
     }
 
     RestoreSource continuedTo(RestoreCandidate replay, FetchedChanges fetched) {
-        return new RestoreSource(replay, description, opener, Optional.of(fetched));
+        return new RestoreSource(replay, description, opener, Optional.of(fetched), log);
     }
 }

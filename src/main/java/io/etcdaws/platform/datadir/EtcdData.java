@@ -237,6 +237,11 @@ public final class EtcdData implements RestoreTargetData {
     }
 
     @Override
+    public Path logDirectory() {
+        return log;
+    }
+
+    @Override
     public boolean endEtcd() throws IOException {
         return !isInUse() || EtcdProcess.end(log);
     }

@@ -17,6 +17,9 @@ public interface RestoreTargetData {
      */
     boolean endEtcd() throws IOException;
 
+    /** Returns the directory of the write-ahead log. */
+    Path logDirectory();
+
     /** Whether any part of the data is there. */
     boolean exists() throws IOException;
 

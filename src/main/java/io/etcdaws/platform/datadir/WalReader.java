@@ -25,6 +25,9 @@ final class WalReader {
          */
         void entry(long index, byte[] request);
 
+        /** Follows {@link #entry}, and says where the whole request is in the file. Its length is 0 if the entry has none. */
+        default void requestAt(long index, long offset, long length) {}
+
         /** etcd has saved its state up to this index, and replays only later entries. */
         void snapshot(long index);
     }
@@ -52,12 +55,14 @@ final class WalReader {
     /** Stops at the first record that is incomplete or damaged. */
     void readFile(Path file) throws IOException {
         crc = 0;
-        long left = Files.size(file);
+        long size = Files.size(file);
+        long left = size;
         try (DataInputStream in = new DataInputStream(new BufferedInputStream(Files.newInputStream(file)))) {
             while (left >= Long.BYTES) {
                 long frame = Long.reverseBytes(in.readLong());
+                long offset = size - left + Long.BYTES;
                 left -= Long.BYTES + WalIdReader.length(frame) + WalIdReader.padding(frame);
-                if (frame == 0 || left < 0 || !readRecord(in, WalIdReader.length(frame))) {
+                if (frame == 0 || left < 0 || !readRecord(in, offset, WalIdReader.length(frame))) {
                     return;
                 }
                 in.skipNBytes(WalIdReader.padding(frame));
@@ -66,7 +71,7 @@ final class WalReader {
     }
 
     /** Returns whether the record is valid. */
-    private boolean readRecord(DataInputStream in, long length) throws IOException {
+    private boolean readRecord(DataInputStream in, long offset, long length) throws IOException {
         int first = (int) Math.min(length, part.length);
         in.readFully(part, 0, first);
         ByteBuffer head = ByteBuffer.wrap(part, 0, first);
@@ -82,6 +87,7 @@ final class WalReader {
             addToCrc(head.position(), first);
             long[] content = ProtobufReader.firstNumbers(
                     head, isIndexed(record[EtcdFieldNumbers.RECORD_TYPE]) ? length - head.position() : 0);
+            int before = head.position();
             byte[] start = new byte[Math.min(head.remaining(), START_BYTES)];
             head.get(start);
             for (long left = length - first; left > 0; left -= part.length) {
@@ -90,7 +96,7 @@ final class WalReader {
                 addToCrc(0, bytes);
             }
             if (crc == stored) {
-                report(record[EtcdFieldNumbers.RECORD_TYPE], content, start);
+                report(record[EtcdFieldNumbers.RECORD_TYPE], content, start, offset + before, length - before);
             }
             return crc == stored;
         } catch (IllegalArgumentException e) {
@@ -102,11 +108,11 @@ final class WalReader {
         return type == ENTRY || type == SNAPSHOT;
     }
 
-    private void report(long type, long[] content, byte[] start) {
+    private void report(long type, long[] content, byte[] start, long offset, long length) {
         if (type == ENTRY) {
-            listener.entry(
-                    content[EtcdFieldNumbers.ENTRY_INDEX],
-                    content[EtcdFieldNumbers.ENTRY_TYPE] == NORMAL_ENTRY ? start : new byte[0]);
+            boolean isRequest = content[EtcdFieldNumbers.ENTRY_TYPE] == NORMAL_ENTRY;
+            listener.entry(content[EtcdFieldNumbers.ENTRY_INDEX], isRequest ? start : new byte[0]);
+            listener.requestAt(content[EtcdFieldNumbers.ENTRY_INDEX], offset, isRequest ? length : 0);
         } else if (type == SNAPSHOT) {
             listener.snapshot(content[EtcdFieldNumbers.SNAPSHOT_INDEX]);
         }

@@ -91,6 +91,11 @@ final class RestoreDisk implements RestoreTargetData {
     }
 
     @Override
+    public Path logDirectory() {
+        return directory.resolve("member/wal");
+    }
+
+    @Override
     public boolean endEtcd() {
         step.run();
         world.endEtcd(machine);

@@ -28,6 +28,7 @@ public sealed interface InventoryEntry
                 InventoryEntry.Unexamined,
                 InventoryEntry.StoreFault,
                 InventoryEntry.Skipped,
+                InventoryEntry.LogTail,
                 InventoryEntry.OtherLocation,
                 InventoryEntry.Recorded,
                 InventoryEntry.Reached,
@@ -127,6 +128,12 @@ public sealed interface InventoryEntry
 
     /** The group's tag names a backup in another place than this node's {@code snapshot.location}. */
     record OtherLocation(BackupLocationsTag.Entry entry) implements InventoryEntry {}
+
+    /**
+     * The log of a database on this node has later requests, which a restore of that database applies. They do not raise its rank above data with a
+     * later revision: a leader that was cut off can have requests that the cluster never accepted.
+     */
+    record LogTail(RestoreCandidate database, long mostRevisions) implements InventoryEntry {}
 
     /** Some data was skipped because it cannot be used, but it hides no newer data. */
     record Skipped(String why) implements InventoryEntry {}

@@ -239,7 +239,7 @@ public final class RestoreCandidateRanking {
     private int preference(RestoreCandidate data) {
         return switch (inventory.baseOf(data).kind()) {
             case SNAPSHOT, BEFORE_RESTORE, CHANGES, GIVEN -> data.kind() == Kind.CHANGES ? 1 : 0;
-            case DATABASE, RUNNING_MEMBER -> 2;
+            case DATABASE, RUNNING_MEMBER -> inventory.hasLogTail(data) ? -1 : 2;
             case OUT_OF_REACH -> 3;
             case UNDESCRIBED -> 4;
             case SUSPECT -> 5;

@@ -123,6 +123,11 @@ public final class RestoreInventory {
                 .findFirst();
     }
 
+    boolean hasLogTail(RestoreCandidate data) {
+        return all(InventoryEntry.LogTail.class)
+                .anyMatch(it -> it.database().name().equals(data.name()));
+    }
+
     /** Returns how far the recorded changes lead from a snapshot, or from the snapshot of a replay. The result is empty if they were not read. */
     Optional<InventoryEntry.Continuation> continuationOf(RestoreCandidate data) {
         return Optional.ofNullable(continuations.get(data.baseName()));

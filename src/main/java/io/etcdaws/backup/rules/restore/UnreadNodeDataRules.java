@@ -53,6 +53,7 @@ public record UnreadNodeDataRules(RestoreCandidateRanking ranking, Observation s
                         outOfReach(data),
                         unidentified(data),
                         unread(data),
+                        inLog(data),
                         outside(ranking.intent(), ranking.inventory().all(InventoryEntry.Outsider.class), data),
                         corrupt(data))
                 .flatMap(it -> it)
@@ -92,6 +93,27 @@ public record UnreadNodeDataRules(RestoreCandidateRanking ranking, Observation s
                                         .again(inventory.group())
                                         .withData(DataName.parse(it.name()), PointInTime.LATEST)
                                         .commandLine())));
+    }
+
+    /** Returns the loss of writes in the log of a database that is behind the chosen data, if they may lead beyond it. */
+    private Stream<DataLoss> inLog(RestoreCandidate data) {
+        return ranking.inventory()
+                .all(InventoryEntry.LogTail.class)
+                .filter(it -> wantsLatest()
+                        && !it.database().name().equals(data.name())
+                        && it.database().isOfSameCluster(data)
+                        && !ranking.inventory().isSuspect(it.database()))
+                .filter(it -> it.database().version().revision() + it.mostRevisions()
+                        > data.version().revision())
+                .map(it -> DataLoss.unread(
+                        Need.UNSAVED_WRITES,
+                        "the log of " + it.database()
+                                + " may have later writes, but the cluster may never have accepted them",
+                        it.database().own()
+                                ? Fix.of(
+                                        "to include those that it is known to have accepted, let etcd start first",
+                                        ExternalCommand.START_ETCD.here())
+                                : Fix.NONE));
     }
 
     private Stream<DataLoss> unread(RestoreCandidate data) {

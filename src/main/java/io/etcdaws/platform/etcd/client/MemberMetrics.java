@@ -76,7 +76,7 @@ public record MemberMetrics(Map<String, Double> values, Optional<Instant> at) {
     }
 
     /** Counts the changes of users and roles. */
-    long authRevision() {
+    public long authRevision() {
         return values.getOrDefault("etcd_debugging_auth_revision", 0.0).longValue();
     }
 

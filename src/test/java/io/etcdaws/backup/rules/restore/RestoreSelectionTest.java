@@ -296,6 +296,18 @@ class RestoreSelectionTest {
         assertFalse(warnings(snapshot).contains("corrupt"));
     }
 
+    @ParameterizedTest
+    @CsvSource({"50, own, false", "52, snapshot, true", "53, snapshot, false"})
+    void theLogOfAKilledEtcdCountsUnlessOtherDataIsKnownToBeLater(long ofSnapshot, String taken, boolean isRefused) {
+        RestoreCandidate snapshot = snapshot(ofSnapshot);
+        RestoreCandidate own = RestoreCandidate.ownDatabase("/db", new DataStateVersion(Optional.of(CLUSTER), 50, T0));
+        candidates.add(own);
+        findings.add(new InventoryEntry.LogTail(own, 3));
+
+        assertEquals(Optional.of(taken.equals("own") ? own : snapshot), chosen());
+        assertEquals(isRefused, choice().refusal().isPresent());
+    }
+
     @Test
     void takesTheDataOfASurvivorOnAnotherNode() {
         snapshot(10);

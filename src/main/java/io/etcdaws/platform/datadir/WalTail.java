@@ -1,0 +1,125 @@
+package io.etcdaws.platform.datadir;
+
+import io.etcdaws.platform.files.SizeLimitedReader;
+import io.etcdaws.platform.protobuf.EtcdFieldNumbers;
+import io.etcdaws.platform.protobuf.ProtobufReader;
+import java.io.BufferedInputStream;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * Holds the requests in a member's write-ahead log that its database lacks. etcd acknowledges a write once it is in the log, and saves the database
+ * only ten times a second. The log learns even later which entries are committed, so the tail has all of them.
+ */
+public record WalTail(List<Request> requests) {
+    /** Requests from this field on are about the cluster's members and version. A scratch etcd has other members, and would exit. */
+    private static final int FIRST_FIELD_OF_CLUSTER = 1300;
+
+    /** The fields of a put, a deletion, a transaction, and the end of a lease. */
+    private static final Set<Integer> WRITES = Set.of(
+            4, 5, EtcdFieldNumbers.INTERNAL_RAFT_REQUEST_TXN, EtcdFieldNumbers.INTERNAL_RAFT_REQUEST_LEASE_REVOKE);
+
+    /** Says where a request is in a file of the log. */
+    public record Request(Path file, long offset, long length) {
+        public void copyTo(OutputStream out) throws IOException {
+            try (FileChannel in = FileChannel.open(file)) {
+                ByteBuffer part = ByteBuffer.allocate((int) Math.min(length, 64 * SizeLimitedReader.KIB));
+                for (long done = 0; done < length; done += part.position()) {
+                    if (in.read(part.clear().limit((int) Math.min(part.capacity(), length - done)), offset + done)
+                            < 0) {
+                        throw new EOFException(file + " has become shorter");
+                    }
+                    out.write(part.array(), 0, part.position());
+                }
+            }
+        }
+
+        private Set<Integer> fields() throws IOException {
+            Set<Integer> fields = new HashSet<>();
+            try (FileChannel channel = FileChannel.open(file).position(offset)) {
+                ProtobufReader request =
+                        new ProtobufReader(new BufferedInputStream(Channels.newInputStream(channel)), length);
+                while (request.next()) {
+                    fields.add(request.field());
+                }
+            }
+            return fields;
+        }
+    }
+
+    /** Reads what follows a database in the log. The tail is empty if the log is missing, or does not continue that database. */
+    public static WalTail of(Path database, Path log) throws IOException {
+        long applied;
+        try (DatabaseFile file = new DatabaseFile(database)) {
+            applied = file.appliedEntry();
+        }
+        List<Request> requests = new ArrayList<>();
+        NavigableMap<Long, Request> entries = applied == 0 ? new TreeMap<>() : entriesAfter(applied, log);
+        for (long index = applied + 1; entries.containsKey(index); index++) {
+            Request request = Objects.requireNonNull(entries.get(index));
+            Set<Integer> fields = request.fields();
+            // Only requests of the v3 API have a header.
+            if (fields.contains(EtcdFieldNumbers.INTERNAL_RAFT_REQUEST_HEADER)
+                    && Collections.max(fields) < FIRST_FIELD_OF_CLUSTER) {
+                requests.add(request);
+            }
+        }
+        return new WalTail(List.copyOf(requests));
+    }
+
+    private static NavigableMap<Long, Request> entriesAfter(long applied, Path log) throws IOException {
+        // The name of a file ends with the index of its first entry.
+        List<Path> oldestFirst = new ArrayList<>();
+        for (Path file : WalIdReader.in(log).files()) {
+            oldestFirst.add(0, file);
+            if (file.toString().replaceFirst(".*-", "").compareTo(String.format(Locale.ROOT, "%016x.wal", applied + 1))
+                    <= 0) {
+                break;
+            }
+        }
+        NavigableMap<Long, Request> entries = new TreeMap<>();
+        for (Path file : oldestFirst) {
+            new WalReader(new WalReader.Listener() {
+                        @Override
+                        public void entry(long index, byte[] request) {
+                            entries.tailMap(index).clear();
+                        }
+
+                        @Override
+                        public void requestAt(long index, long offset, long length) {
+                            if (index > applied) {
+                                entries.put(index, new Request(file, offset, length));
+                            }
+                        }
+
+                        @Override
+                        public void snapshot(long index) {}
+                    })
+                    .readFile(file);
+        }
+        return entries;
+    }
+
+    /** Returns by how much these requests raise the revision at most. */
+    public long mostRevisions() throws IOException {
+        long writes = 0;
+        for (Request request : requests) {
+            writes += Collections.disjoint(request.fields(), WRITES) ? 0 : 1;
+        }
+        return writes;
+    }
+}

@@ -1,0 +1,58 @@
+package io.etcdaws.it.backup;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.etcdaws.backup.replay.ChangeReplayer;
+import io.etcdaws.it.KeyClient;
+import io.etcdaws.it.LabGroup;
+import io.etcdaws.it.LabNode;
+import io.etcdaws.it.Processes;
+import io.etcdaws.it.RecordingTest;
+import io.etcdaws.it.Tools.Etcd;
+import io.etcdaws.platform.datadir.DatabaseFile;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.Map;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Tests a restore from a member whose last writes are only in its write-ahead log. */
+@Tag("replay")
+class KilledMemberIT extends RecordingTest {
+    @Test
+    void theLastWritesOfAKilledEtcdAreRestored() throws IOException {
+        // This etcd saves its database so seldom that the kill always comes first.
+        LabGroup group =
+                groupOf(1, Etcd.CURRENT, "--backend-batch-interval=10m").serving();
+        LabNode node = backedUp(group.node(0));
+        KeyClient etcd = new KeyClient(node);
+        etcd.write("saved", "in both");
+        node.etcdctl("defrag").succeeded(); // Commits the database.
+        node.run("snapshot", "save").succeeded();
+        etcd.call("kv/put", KeyClient.put("leased", "value", etcd.grant(600)));
+        etcd.write("large", "x".repeat(200_000));
+        long last = etcd.write("last", "acknowledged");
+        Map<String, String> acknowledged = KeyClient.keysIn(etcd.all());
+        node.killEtcd();
+        assertTrue(ChangeReplayer.revisionOf(node.dataDirectory().resolve(DatabaseFile.IN_DATA_DIRECTORY)) < last);
+
+        assertSays(
+                node.run(
+                                "snapshot",
+                                "export",
+                                "latest",
+                                directory.resolve("export.db").toString())
+                        .succeeded(),
+                "this node's own data (revision " + last + ",");
+        Processes.Running restore = node.start("snapshot", "restore", "latest", "--replace", "--yes");
+        Awaitility.await("the restored data")
+                .until(() -> Files.readString(restore.stdout()).contains("The restored data is in place")
+                        || !restore.process().isAlive());
+        node.decideAndStartEtcd();
+
+        assertSays(restore.await(LabNode.LIMIT).succeeded(), "of etcd's log, up to revision " + last);
+        assertEquals(acknowledged, KeyClient.keysIn(etcd.all()));
+    }
+}
