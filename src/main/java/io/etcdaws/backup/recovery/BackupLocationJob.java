@@ -42,7 +42,7 @@ public record BackupLocationJob(BackupJobDependencies dependencies, Supplier<Res
                 .location()
                 .filter(any -> context.fresh() && context.hasReached(state.nextWrite()))
                 .flatMap(location -> BackupLocationRules.due(
-                        context.seen(), location, context.facts().backupWorks()))
+                        context.seen(), location.toString(), context.facts().backupWorks()))
                 .map(tag -> new Work<>(DEADLINE, () -> {
                     try (RestorePortsProvider access = restores.get()) {
                         log.info("{}", access.noteBackupLocations(tag, context.seen()));

@@ -94,8 +94,17 @@ final class RestoreSourceResolver {
                     consent.again().acceptingLoss(needsToAcceptSilence(consent, seen)));
         }
         RestoreSourceLoader loader = open(until, consent, placesOf(backup, nodes));
-        loader.add(seen.group().backups().otherThan(ports.stores().configuredLocation()).stream()
-                .map(InventoryEntry.OtherLocation::new)
+        loader.add(seen
+                .group()
+                .backups()
+                .otherThan(ports.stores().configuredLocation().map(URI::toString))
+                .stream()
+                .map(it -> new InventoryEntry.OtherLocation(
+                        it,
+                        Optional.of(it.location() + "/"
+                                        + GroupBackupLocation.directoryNameOf(
+                                                seen.group().name()))
+                                .filter(any -> it.isWhole())))
                 .toList());
         if (loader.backup().isPresent() && !seen.clusters().serves()) {
             loader.backup().get().backup().absentChanges().ifPresent(ports.operator()::warn);

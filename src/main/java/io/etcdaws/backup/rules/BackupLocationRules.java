@@ -6,7 +6,6 @@ import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.tag.BackupLocationsTag;
-import java.net.URI;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -19,7 +18,7 @@ public final class BackupLocationRules {
      * Returns the tag that this node must write, or empty if none is due. Only a member of a cluster with quorum writes it, because a new node of
      * a lost cluster may have an outdated setting. Another location stays until its instance has left it, and this node's backup works.
      */
-    public static Optional<BackupLocationsTag> due(Observation seen, URI location, boolean backupWorks) {
+    public static Optional<BackupLocationsTag> due(Observation seen, String location, boolean backupWorks) {
         boolean serves = seen.ownEtcd() instanceof PeerState.Serving own
                 && own.healthy()
                 && seen.tag()

@@ -109,7 +109,11 @@ public record GroupBackupLocation(SnapshotStore store, String name, Optional<For
     }
 
     public String directory() {
-        return URLEncoder.encode(name, StandardCharsets.UTF_8) + "/";
+        return directoryNameOf(name) + "/";
+    }
+
+    public static String directoryNameOf(String group) {
+        return URLEncoder.encode(group, StandardCharsets.UTF_8);
     }
 
     /** Whether it has a file of any snapshot. A cluster that cannot be listed does not hide the others. */
@@ -139,6 +143,6 @@ public record GroupBackupLocation(SnapshotStore store, String name, Optional<For
     /** Its URL. */
     @Override
     public String toString() {
-        return store.toString().replaceFirst("/$", "") + "/" + URLEncoder.encode(name, StandardCharsets.UTF_8);
+        return store.toString().replaceFirst("/$", "") + "/" + directoryNameOf(name);
     }
 }

@@ -1,9 +1,6 @@
 package io.etcdaws.model.tag;
 
 import io.etcdaws.model.aws.InstanceId;
-import java.net.URI;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -27,10 +24,9 @@ public record BackupLocationsTag(List<Entry> entries) {
 
     /** Names a location, and an instance that has used it. */
     public record Entry(InstanceId by, String location) {
-        /** Returns the URL of a group's backup in this location, or empty if the tag has only its beginning. */
-        public Optional<String> urlOf(String group) {
-            return Optional.of(location + "/" + URLEncoder.encode(group, StandardCharsets.UTF_8))
-                    .filter(any -> !location.contains(SHORTENED));
+        /** Returns false if the tag has only the beginning of the location. */
+        public boolean isWhole() {
+            return !location.contains(SHORTENED);
         }
 
         @Override
@@ -49,13 +45,13 @@ public record BackupLocationsTag(List<Entry> entries) {
         return new BackupLocationsTag(Stream.of(
                         tags.getOrDefault(keyBeside(clusterTagKey), "").split(" ", -1))
                 .map(word -> word.split("=", 2))
-                .filter(parts -> parts.length == 2 && parts[1].matches("(s3|file):\\p{Graph}*"))
+                .filter(parts -> parts.length == 2 && parts[1].matches("(s3|file):\\P{Cntrl}*"))
                 .flatMap(parts -> InstanceId.fromName(parts[0]).map(id -> new Entry(id, parts[1])).stream())
                 .toList());
     }
 
     /** Returns the entries with another location than this one. */
-    public List<Entry> otherThan(Optional<URI> location) {
+    public List<Entry> otherThan(Optional<String> location) {
         return entries.stream()
                 .filter(it -> !location.map(BackupLocationsTag::spell).equals(Optional.of(it.location())))
                 .toList();
@@ -66,7 +62,7 @@ public record BackupLocationsTag(List<Entry> entries) {
      *
      * @param isObsolete says whether an entry with another location may be removed
      */
-    public BackupLocationsTag with(InstanceId self, URI location, Predicate<Entry> isObsolete) {
+    public BackupLocationsTag with(InstanceId self, String location, Predicate<Entry> isObsolete) {
         String own = spell(location);
         List<Entry> next = new ArrayList<>(entries);
         next.removeIf(it -> !it.location().equals(own) && isObsolete.test(it));
@@ -77,9 +73,8 @@ public record BackupLocationsTag(List<Entry> entries) {
         return new BackupLocationsTag(List.copyOf(next));
     }
 
-    private static String spell(URI location) {
-        String text =
-                location.toASCIIString().replaceFirst("^file:/+", "file:///").replaceFirst("(?<!/)/+$", "");
+    private static String spell(String location) {
+        String text = location.replaceFirst("^file:/+", "file:///").replaceFirst("(?<!/)/+$", "");
         String hash = SHORTENED + Integer.toHexString(text.hashCode());
         return text.length() <= LONGEST_LOCATION ? text : text.substring(0, LONGEST_LOCATION - hash.length()) + hash;
     }

@@ -11,7 +11,6 @@ import io.etcdaws.model.PeerState;
 import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.tag.BackupLocationsTag;
-import java.net.URI;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -22,7 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** This node is i-0000000a, with the location s3://own. The group also has i-0000000b, and i-0000000f is gone. */
 class BackupLocationRulesTest {
-    private static final URI OWN = URI.create("s3://own/");
+    private static final String OWN = "s3://own/";
 
     private static BackupLocationsTag tag(String value) {
         return BackupLocationsTag.in(Map.of("etcd-aws:backup", value), "etcd-aws:cluster-id");
@@ -71,8 +70,8 @@ class BackupLocationRulesTest {
     @Test
     void twoLongLocationsFitIntoATagAndStayApart() {
         InstanceId id = new InstanceId("i-0123456789abcdef0");
-        URI one = URI.create("s3://bucket/" + "x".repeat(300) + "1");
-        URI other = URI.create("s3://bucket/" + "x".repeat(300) + "2");
+        String one = "s3://bucket/" + "x".repeat(300) + "1";
+        String other = "s3://bucket/" + "x".repeat(300) + "2";
 
         String value = BackupLocationsTag.NONE
                 .with(id, one, any -> false)

@@ -270,7 +270,8 @@ class ContinuousBackupIT extends RecordingTest {
                 lost.run("snapshot", "verify").succeeded(),
                 "Replayed " + (saved - 1) + " recorded revisions",
                 "hash proves");
-        assertSays(restore(lost, second + " --replace").succeeded(), "Data to restore: " + second + " (revision " + saved);
+        assertSays(
+                restore(lost, second + " --replace").succeeded(), "Data to restore: " + second + " (revision " + saved);
         kill(program);
         LabNode next = backedUp(loseAll(group));
 

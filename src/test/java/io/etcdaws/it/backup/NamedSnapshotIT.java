@@ -13,6 +13,7 @@ import io.etcdaws.it.LabGroup;
 import io.etcdaws.it.LabNode;
 import io.etcdaws.it.RecordingTest;
 import io.etcdaws.model.etcd.SnapshotId;
+import io.etcdaws.released.Release;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -76,7 +77,7 @@ class NamedSnapshotIT extends RecordingTest {
         node.run("snapshot", "save").succeeded();
         SnapshotId old = makeOld(group);
 
-        assertSays(node.withRelease("4edcd41f").run("snapshot", "prune").succeeded(), "deleted ");
+        assertSays(node.withRelease(Release.last()).run("snapshot", "prune").succeeded(), "deleted ");
 
         assertSays(node.run("snapshot", "list").succeeded(), old.toString());
     }

@@ -442,7 +442,7 @@ final class RestoreRegressionSimulationTest {
                         "The restored data is in place",
                         "the restore on i-00000001 .* fails",
                         "LOSE_MAJORITY",
-                        "restores a snapshot on i-00000001 .*: latest --replace",
+                        "restores a snapshot on i-00000001 .*Z --replace",
                         "the restore has finished, but its cluster .* has lost its quorum",
                         "restores a snapshot on .*: latest$",
                         "serves the restored data");

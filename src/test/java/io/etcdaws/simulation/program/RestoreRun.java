@@ -5,6 +5,7 @@ import io.etcdaws.backup.restore.BootstrapRestore;
 import io.etcdaws.backup.restore.RestoreExecutor;
 import io.etcdaws.backup.restore.RestorePlan;
 import io.etcdaws.backup.restore.RestoreRefusedException;
+import io.etcdaws.backup.rules.restore.DataName;
 import io.etcdaws.backup.rules.restore.PointInTime;
 import io.etcdaws.backup.rules.restore.RestoreCandidate;
 import io.etcdaws.backup.rules.restore.RestoreCommandLine;
@@ -67,11 +68,17 @@ public final class RestoreRun extends SimulatedPorts {
     public static void begin(Simulation world, SimulatedInstance machine, int amount) {
         PointInTime until = amount % 4 == 3 ? world.moments.draw(world.random) : PointInTime.LATEST;
         boolean replace = amount % 2 == 1;
-        // Without a moment, an operator who wants to take a serving cluster back names its last snapshot.
+        // Without a moment, an operator who wants to take a serving cluster back names its last snapshot, or repeats
+        // the unfinished command.
         boolean seesLeader = world.leader()
                 .filter(it -> it.machine == machine || world.network.connected(machine.address, it.machine.address))
                 .isPresent();
-        Optional<String> snapshot = world.store.lastSnapshot().filter(any -> replace && until.isLatest() && seesLeader);
+        Optional<String> snapshot = machine.unfinished
+                .map(it -> it.invocation.request().source())
+                .filter(DataName.OfSnapshot.class::isInstance)
+                .map(DataName::toString)
+                .or(() -> world.store.lastSnapshot().filter(any -> seesLeader))
+                .filter(any -> replace && until.isLatest());
         RestoreRun run =
                 new RestoreRun(world, machine, new Purpose(request(snapshot.orElse("latest"), until, replace, false)));
         run.purpose.goesBack |= snapshot.isPresent();

@@ -186,30 +186,24 @@ final class DataLossRules {
 
     /** The members of a cluster that serves have all writes, wherever its backup is. */
     Stream<DataLoss> otherLocations() {
-        return inventory.group().filter(seen -> !seen.clusters().serves()).stream()
-                .flatMap(
-                        seen -> inventory
-                                .all(InventoryEntry.OtherLocation.class)
-                                .map(InventoryEntry.OtherLocation::entry)
-                                .map(
-                                        other -> DataLoss.unread(
-                                                unlessDeliberate(intent, Need.ACCEPTED_LOSS),
-                                                "newer data may exist in " + other.location() + ", where " + other.by()
-                                                        + " has saved the group's backup. This node has another snapshot.location",
-                                                other.urlOf(seen.group().name())
-                                                        .map(url -> Fix.of(
-                                                                "if that location is right, correct the setting, also in the launch template. To use that backup now, run",
-                                                                intent.consent()
-                                                                        .again()
-                                                                        .withData(
-                                                                                new DataName.Place(url),
-                                                                                intent.consent()
-                                                                                        .request()
-                                                                                        .until())
-                                                                        .commandLine()))
-                                                        .orElse(
-                                                                Fix.of(
-                                                                        "if that location is right, correct the setting, also in the launch template")))));
+        if (inventory.group().filter(seen -> seen.clusters().serves()).isPresent()) {
+            return Stream.empty();
+        }
+        RestoreRequest again = intent.consent().again();
+        Fix correct = Fix.of("if that location is right, correct the setting, also in the launch template");
+        return inventory
+                .all(InventoryEntry.OtherLocation.class)
+                .map(other -> DataLoss.unread(
+                        unlessDeliberate(intent, Need.ACCEPTED_LOSS),
+                        "newer data may exist in " + other.entry().location() + ", where "
+                                + other.entry().by()
+                                + " has saved the group's backup. This node has another snapshot.location",
+                        other.url()
+                                .map(url -> correct.then(
+                                        "to use that backup now, run",
+                                        again.withData(new DataName.Place(url), again.until())
+                                                .commandLine()))
+                                .orElse(correct)));
     }
 
     private Stream<DataLoss> unexamined() {

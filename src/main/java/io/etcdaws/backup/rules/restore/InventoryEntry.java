@@ -126,8 +126,8 @@ public sealed interface InventoryEntry
     /** The store has failed to deliver some of its files, so a later command may find better data. Other entries say what is missing. */
     record StoreFault() implements InventoryEntry {}
 
-    /** The group's tag names a backup in another place than this node's {@code snapshot.location}. */
-    record OtherLocation(BackupLocationsTag.Entry entry) implements InventoryEntry {}
+    /** The group's tag names a backup in another place than this node's {@code snapshot.location}. {@code url} is that of the backup, if it is known. */
+    record OtherLocation(BackupLocationsTag.Entry entry, Optional<String> url) implements InventoryEntry {}
 
     /**
      * The log of a database on this node has later requests, which a restore of that database applies. They do not raise its rank above data with a
