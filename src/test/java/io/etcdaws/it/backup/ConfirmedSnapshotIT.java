@@ -63,7 +63,9 @@ class ConfirmedSnapshotIT extends RecordingTest {
         assertSays(sick.run("snapshot", "save").succeeded(), "unconfirmed: another member had different data");
 
         group.node(1).killEtcd();
-        assertSays(sick.run("snapshot", "save").succeeded(), "unconfirmed: no other member served");
+        Processes.Result withoutQuorum = sick.run("snapshot", "save");
+        assertEnds(7, "the snapshot is saved", withoutQuorum);
+        assertSays(withoutQuorum.stdout(), "unconfirmed: no other member served");
 
         LabNode next = backedUp(loseAll(group));
         assertSays(next.run("snapshot", "list").succeeded(), "unconfirmed: no other member served");

@@ -133,8 +133,14 @@ class UndoIT extends WholeProgramTest {
                 .succeeded();
 
         assertSays(undone, "and the recorded changes", "Bring back 202 keys", "Put back 202 keys.");
+        // The plan may also name the revision that includes the writes near that time.
         assertEquals(
-                1, undone.lines().filter(it -> it.contains("etcd-aws undo")).count(), undone);
+                1,
+                undone.lines()
+                        .dropWhile(it -> !it.startsWith("Put back"))
+                        .filter(it -> it.contains("etcd-aws undo"))
+                        .count(),
+                undone);
         assertEquals(mistake.good(), etcdctl(node, "get --prefix /app/"));
         assertEquals("after\n", etcdctl(node, "get --print-value-only /application"));
         assertSays(run(node, "history /applic --since now").succeeded(), "use --prefix /applic");
