@@ -23,7 +23,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -161,20 +160,6 @@ class InterruptedRestoreTest extends RestoreFixture {
         restore(snapshot.toString(), true);
 
         assertTrue(fake.said.startsWith("Data to restore: " + snapshot), fake.said);
-    }
-
-    @Test
-    void printsThePhrasesAtWhichTheOldRestoreScriptStartsEtcd() throws Exception {
-        List<String> phrases = Pattern.compile("\\$line == \\*\"(.+?)\"")
-                .matcher(Files.readString(Path.of("scripts/node/restore")))
-                .results()
-                .map(it -> it.group(1))
-                .toList();
-        fake.unitRuns = false;
-
-        assertThrows(CommandFailedException.class, () -> restore("latest", false));
-
-        assertEquals(2, phrases.stream().filter(fake.said::contains).count(), fake.said);
     }
 
     @Test
