@@ -66,9 +66,4 @@ public sealed interface DataName {
                 .or(() -> SnapshotName.parse(text).map(OfNamedSnapshot::new))
                 .orElseGet(() -> new Place(text));
     }
-
-    /** Returns whether the source can have a history, in which a time or a revision selects the data. */
-    default boolean mayHaveMoments() {
-        return this instanceof Latest || this instanceof Place;
-    }
 }

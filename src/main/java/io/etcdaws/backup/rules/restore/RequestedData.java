@@ -19,7 +19,8 @@ public record RequestedData(DataName source, PointInTime until, Optional<Instant
             "(?s)(?<source>.*?)(?: --at (?<at>\\S+)| --revision (?<revision>\\d+)(?:@(?<cluster>\\w+))?)?(?: --as-of (?<asOf>\\S+))?");
 
     public RequestedData {
-        if (!source.mayHaveMoments() && !until.isLatest()) {
+        boolean mayHaveMoments = source instanceof DataName.Latest || source instanceof DataName.Place;
+        if (!mayHaveMoments && !until.isLatest()) {
             throw new IllegalArgumentException(source + " has no other moments");
         }
     }
