@@ -21,6 +21,7 @@ import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.DecisionPolicy.JoinAs;
 import io.etcdaws.model.FoundClusters;
 import io.etcdaws.model.MembershipChange.Add;
+import io.etcdaws.model.MembershipChange.Promote;
 import io.etcdaws.model.MembershipChange.Remove;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.ObservationText;
@@ -311,7 +312,11 @@ record JoinClusterRules(ClusterView view, Observation observation, DecisionPolic
                         .isPresent())
                 .findFirst();
         if (inGroup.isPresent()) {
-            return Wait.forOthers(inGroup.get() + " to become a voter", reason("the group has one learner at a time"));
+            // Without periodic mode, a learner whose instance terminates does not leave by itself.
+            DecisionReason reason = reason("the group has one learner at a time");
+            return !periodic() && new LearnerRules(view, observation, Duration.ZERO).isFitToVote(inGroup.get())
+                    ? new ChangeMembership(new Promote(inGroup.get()), view, reason)
+                    : Wait.forOthers(inGroup.get() + " to become a voter", reason);
         }
         boolean refused = observation.process().actions().learnerRefusal().stream()
                 .anyMatch(it -> it.holds(view, observation.now()));

@@ -143,6 +143,8 @@ class JoinClusterRulesTest {
     @CsvSource(delimiter = '|', textBlock = """
             # The group has one learner at a time, and this one is still behind.
             c | a leader index 5000; b learner index 1; c not-serving      | wait for others | one learner at a time
+            # A terminating learner would otherwise block the join until its hook expires.
+            c | a leader; b learner, Terminating:Wait; c not-serving       | promote b       | one learner at a time
             # That etcd may run as another member, and would not become the added one.
             c | a leader; b voter; c hangs                                 | wait until safe | another etcd already runs here
             # The list is compared at each first start, so joins go one at a time.

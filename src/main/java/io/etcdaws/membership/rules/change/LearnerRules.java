@@ -27,15 +27,18 @@ public record LearnerRules(ClusterView view, Observation observation, Duration t
     /** The timeout is this many times as long while etcd receives its first snapshot, because it reports no progress meanwhile. */
     private static final int LONGER_WHILE_IT_RUNS = 10;
 
-    /** Promotes a learner that another machine has reached, if neither its data nor the quorum speaks against its vote. */
+    /** Returns whether a learner is up to date and reached, and neither its data nor the quorum speaks against its vote. */
+    public boolean isFitToVote(Member learner) {
+        return view.hasCaughtUp(learner)
+                && keepsQuorum(learner)
+                && !isUnreached(learner, observation)
+                && !isDisputed(learner, view, observation)
+                && !isRiskyAsVoter(learner, view, observation);
+    }
+
     public Optional<ChangeMembership> promoteFirstReady() {
         return ours().stream()
-                .filter(learner -> view.hasCaughtUp(learner)
-                        && observation.expects(learner)
-                        && keepsQuorum(learner)
-                        && !isUnreached(learner, observation)
-                        && !isDisputed(learner, view, observation)
-                        && !isRiskyAsVoter(learner, view, observation))
+                .filter(learner -> observation.expects(learner) && isFitToVote(learner))
                 .findFirst()
                 .map(learner -> new ChangeMembership(
                         new Promote(learner),
