@@ -42,7 +42,7 @@ Parameters:
     Type: String
     Default: 'no'
     AllowedValues: ['no', 'yes']
-    Description: Whether to create a KMS key for the copy. A cluster with SnapshotKmsKey requires one.
+    Description: Whether to create a KMS key for the copy. Without one, give the cluster's stack your own key as CopyKmsKey.
   AlarmEmail:
     Type: String
     Default: ''

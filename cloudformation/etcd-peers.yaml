@@ -149,8 +149,8 @@ Parameters:
     Default: ''
     AllowedPattern: '(arn:[a-z-]+:kms:[a-z0-9-]+:\d{12}:key/[A-Za-z0-9-]+)?'
     Description: >-
-      The KMS key that encrypts new snapshots. If empty, S3's own keys are used. After a change, keep the old key
-      enabled, because older files still need it.
+      The KMS key that encrypts new snapshots. If empty, the stack creates one, which stays as long as the bucket.
+      After a change, keep the old key enabled, because older files still need it.
     ConstraintDescription: must be the ARN of a KMS key, or empty.
   CopyBucket:
     Type: String
@@ -164,7 +164,7 @@ Parameters:
     Type: String
     Default: ''
     AllowedPattern: '(arn:[a-z-]+:kms:[a-z0-9-]+:\d{12}:key/[A-Za-z0-9-]+)?'
-    Description: The KMS key that encrypts the copy, in the region of CopyBucket. Required for a copy if you set SnapshotKmsKey.
+    Description: The KMS key that encrypts the copy, in the region of CopyBucket. Required for a copy.
     ConstraintDescription: must be the ARN of a KMS key, or empty.
   RestoreFrom:
     Type: String
@@ -347,8 +347,10 @@ Rules:
     Assertions:
       - Assert: !Equals [!Ref Snapshots, 'yes']
         AssertDescription: CopyBucket requires Snapshots=yes.
-      - Assert: !Or [!Equals [!Ref SnapshotKmsKey, ''], !Not [!Equals [!Ref CopyKmsKey, '']]]
-        AssertDescription: With SnapshotKmsKey, CopyBucket requires CopyKmsKey. Otherwise S3 copies nothing.
+      - Assert: !Not [!Equals [!Ref CopyKmsKey, '']]
+        AssertDescription: >-
+          CopyBucket requires CopyKmsKey, or S3 copies nothing. Update the stack of the copy with WithKmsKey=yes, and give its
+          output CopyKmsKey to this stack. See docs/backup-copy.md.
   # Format 1
   FormatIsNamed:
     RuleCondition: !Not [!Equals [!Ref OperatingSystem, '']]
@@ -409,6 +411,7 @@ Conditions:
   HasTlsName: !And [!Condition HasTls, !Condition HasDnsName]
   HasBucket: !Equals [!Ref Snapshots, 'yes']
   HasSnapshotKey: !Not [!Equals [!Ref SnapshotKmsKey, '']]
+  CreatesSnapshotKey: !And [!Condition HasBucket, !Not [!Condition HasSnapshotKey]]
   HasCopy: !And [!Condition HasBucket, !Not [!Equals [!Ref CopyBucket, '']]]
   HasCopyKey: !Not [!Equals [!Ref CopyKmsKey, '']]
   HasRestore: !Not [!Equals [!Ref RestoreFrom, '']]
@@ -620,13 +623,10 @@ Resources:
             Effect: Allow
             Action: [s3:GetObject, s3:GetObjectVersion, s3:PutObject, s3:DeleteObject, s3:AbortMultipartUpload]
             Resource: !Sub 'arn:${AWS::Partition}:s3:::${SnapshotBucket}/*'
-          - !If
-            - HasSnapshotKey
-            - Sid: EncryptSnapshots
-              Effect: Allow
-              Action: [kms:GenerateDataKey, kms:Decrypt]
-              Resource: !Ref SnapshotKmsKey
-            - !Ref AWS::NoValue
+          - Sid: EncryptSnapshots
+            Effect: Allow
+            Action: [kms:GenerateDataKey, kms:Decrypt]
+            Resource: !If [HasSnapshotKey, !Ref SnapshotKmsKey, !GetAtt SnapshotKey.Arn]
           # A file keeps its key when the bucket gets another one, or none.
           - Sid: DecryptSnapshots
             Effect: Allow
@@ -768,6 +768,22 @@ Resources:
       LogStreamName: audit
 
   # --- Backups
+  # Its policy leaves the decision to IAM. ReadOnlyAccess does not allow kms:Decrypt.
+  SnapshotKey:
+    Type: AWS::KMS::Key
+    Condition: CreatesSnapshotKey
+    DeletionPolicy: Retain
+    UpdateReplacePolicy: Retain
+    Properties:
+      Description: !Sub 'Encrypts the backup of the etcd cluster ${AWS::StackName}'
+      KeyPolicy:
+        Version: '2012-10-17'
+        Statement:
+          - Effect: Allow
+            Principal: { AWS: !Ref 'AWS::AccountId' }
+            Action: kms:*
+            Resource: '*'
+      Tags: [{ Key: 'etcd-aws:cluster', Value: !Ref 'AWS::StackName' }]
   SnapshotBucket:
     Type: AWS::S3::Bucket
     Condition: HasBucket
@@ -782,10 +798,11 @@ Resources:
         RestrictPublicBuckets: true
       BucketEncryption:
         ServerSideEncryptionConfiguration:
-          - ServerSideEncryptionByDefault: !If
-              - HasSnapshotKey
-              - { SSEAlgorithm: 'aws:kms', KMSMasterKeyID: !Ref SnapshotKmsKey }
-              - { SSEAlgorithm: AES256 }
+          - ServerSideEncryptionByDefault:
+              SSEAlgorithm: aws:kms
+              KMSMasterKeyID: !If [HasSnapshotKey, !Ref SnapshotKmsKey, !GetAtt SnapshotKey.Arn]
+            # The policy of an operator's key may expect each file as the context.
+            BucketKeyEnabled: !If [CreatesSnapshotKey, true, !Ref 'AWS::NoValue']
       VersioningConfiguration: { Status: Enabled }
       LifecycleConfiguration:
         # etcd-aws itself deletes old snapshots. Expiring current versions would also delete the last one.
@@ -877,7 +894,7 @@ Resources:
           - Effect: Allow
             Action: [s3:ReplicateObject, s3:ReplicateDelete, s3:ReplicateTags]
             Resource: !Sub 'arn:${AWS::Partition}:s3:::${CopyBucket}/*'
-          - !If [HasSnapshotKey, { Effect: Allow, Action: [kms:Decrypt, kms:GenerateDataKey], Resource: !Ref SnapshotKmsKey }, !Ref 'AWS::NoValue']
+          - { Effect: Allow, Action: [kms:Decrypt, kms:GenerateDataKey], Resource: !If [HasSnapshotKey, !Ref SnapshotKmsKey, !GetAtt SnapshotKey.Arn] }
           - !If [HasCopyKey, { Effect: Allow, Action: [kms:Encrypt, kms:GenerateDataKey], Resource: !Ref CopyKmsKey }, !Ref 'AWS::NoValue']
 
   # --- Machines

@@ -180,8 +180,8 @@ Parameters:
     Default: ''
     AllowedPattern: '(arn:[a-z-]+:kms:[a-z0-9-]+:\d{12}:key/[A-Za-z0-9-]+)?'
     Description: >-
-      The KMS key that encrypts new snapshots. If empty, S3's own keys are used. After a change, keep the old key
-      enabled, because older files still need it.
+      The KMS key that encrypts new snapshots. If empty, the stack creates one, which stays as long as the bucket.
+      After a change, keep the old key enabled, because older files still need it.
     ConstraintDescription: must be the ARN of a KMS key, or empty.
   CopyBucket:
     Type: String
@@ -195,7 +195,7 @@ Parameters:
     Type: String
     Default: ''
     AllowedPattern: '(arn:[a-z-]+:kms:[a-z0-9-]+:\d{12}:key/[A-Za-z0-9-]+)?'
-    Description: The KMS key that encrypts the copy, in the region of CopyBucket. Required for a copy if you set SnapshotKmsKey.
+    Description: The KMS key that encrypts the copy, in the region of CopyBucket. Required for a copy.
     ConstraintDescription: must be the ARN of a KMS key, or empty.
   RestoreFrom:
     Type: String
@@ -366,8 +366,10 @@ Rules:
     Assertions:
       - Assert: !Equals [!Ref Snapshots, 'yes']
         AssertDescription: CopyBucket requires Snapshots=yes.
-      - Assert: !Or [!Equals [!Ref SnapshotKmsKey, ''], !Not [!Equals [!Ref CopyKmsKey, '']]]
-        AssertDescription: With SnapshotKmsKey, CopyBucket requires CopyKmsKey. Otherwise S3 copies nothing.
+      - Assert: !Not [!Equals [!Ref CopyKmsKey, '']]
+        AssertDescription: >-
+          CopyBucket requires CopyKmsKey, or S3 copies nothing. Update the stack of the copy with WithKmsKey=yes, and give its
+          output CopyKmsKey to this stack. See docs/backup-copy.md.
   # Format 1
   FormatIsNamed:
     RuleCondition: !Not [!Equals [!Ref OperatingSystem, '']]

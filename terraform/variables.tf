@@ -100,7 +100,7 @@ variable "SnapshotVersionDays" {
 }
 
 variable "SnapshotKmsKey" {
-  description = "The KMS key that encrypts new snapshots. If empty, S3's own keys are used. After a change, keep the old key enabled, because older files still need it."
+  description = "The KMS key that encrypts new snapshots. If empty, the stack creates one, which stays as long as the bucket. After a change, keep the old key enabled, because older files still need it."
   type        = string
   default     = null
 }
@@ -112,7 +112,7 @@ variable "CopyBucket" {
 }
 
 variable "CopyKmsKey" {
-  description = "The KMS key that encrypts the copy, in the region of CopyBucket. Required for a copy if you set SnapshotKmsKey."
+  description = "The KMS key that encrypts the copy, in the region of CopyBucket. Required for a copy."
   type        = string
   default     = null
 }

@@ -117,7 +117,7 @@ class CopyTest(unittest.TestCase):
 
     def test_onARunningStackTheRoleHasAllPermissionsBeforeTheReplicationBegins(self) -> None:
         first = Graph(self.source.template).needs(self.source)["SnapshotBucket"]
-        for before in (members(), members(CopyBucket="other")):
+        for before in (members(), members(CopyBucket="other", CopyKmsKey=COPY_KEY)):
             policies = {name: each for name, each in self.source.of_type("AWS::IAM::RolePolicy").items() if each["RoleName"] == "<CopyRole>"}
             changed = {name for name, each in policies.items() if each != before.of_type("AWS::IAM::RolePolicy").get(name)}
             self.assertTrue(changed)
@@ -149,8 +149,11 @@ class CopyTest(unittest.TestCase):
         self.assertEqual({"SseKmsEncryptedObjects": {"Status": "Enabled"}}, self.rule["SourceSelectionCriteria"])
         self.assertEqual({"ReplicaKmsKeyID": COPY_KEY}, self.rule["Destination"]["EncryptionConfiguration"])
         self.assertEqual({"kms:Decrypt", "kms:GenerateDataKey"}, actions(self.role, KEY))
-        self.assertEqual([], self.source.refusals() + members(CopyBucket="copy").refusals())
-        self.assertIn("requires CopyKmsKey", members(CopyBucket="copy", SnapshotKmsKey=KEY).refusals()[0])
+        by_default = members(CopyBucket="copy", CopyKmsKey=COPY_KEY)
+        self.assertEqual({"kms:Decrypt", "kms:GenerateDataKey"}, actions(properties(by_default, "CopyTargetPolicy")["PolicyDocument"]["Statement"], PSEUDO["SnapshotKey.Arn"]))
+        self.assertEqual([], self.source.refusals() + by_default.refusals())
+        for stack in (members(CopyBucket="copy"), members(CopyBucket="copy", SnapshotKmsKey=KEY), render("quickstart", CopyBucket="copy")):
+            self.assertRegex(stack.refusals()[0], "requires CopyKmsKey.*WithKmsKey=yes")
         self.assertIn("requires Snapshots=yes", members(CopyBucket="copy", Snapshots="no").refusals()[0])
 
     def test_bothAlarmsWatchTheRuleAndSilenceCountsAsLag(self) -> None:

@@ -24,7 +24,7 @@ class IamPolicyTest(unittest.TestCase):
             ("etcd-peers", "etcd-aws", ["member", *group]),
             ("etcd-peers", "metrics", ["metrics", *group]),
             ("etcd-peers", "audit", ["audit", *group]),
-            ("etcd-peers", "snapshots", ["snapshots", "--bucket", PSEUDO["SnapshotBucket"]]),
+            ("etcd-peers", "snapshots", ["snapshots", "--bucket", PSEUDO["SnapshotBucket"], "--kms-key", PSEUDO["SnapshotKey.Arn"]]),
             ("etcd-proxy", "etcd-aws", ["proxy", *group]),
             ("etcd-proxy", "install", ["install", *group]),
             ("etcd-peers", "install", ["install", *group]),

@@ -92,6 +92,8 @@ def variants(name: str, template: Template) -> list[dict[str, str]]:
 def parameters_of_update(release: str, stack: Rendering) -> dict[str, Any]:
     """The stack's values, and those that deploy adds. test_stack_formats.py checks that it does."""
     kept = {name: value for name, value in stack.values.items() if name not in PSEUDO}
+    if kept.get("CopyBucket") and not kept.get("CopyKmsKey"):  # the operator's step, without which a rule refuses the update
+        kept["CopyKmsKey"] = KEY
     if release != "eee2aa00":
         return kept
     return kept | {"StackFormat": "1", "Tls": "no" if kept.get("TlsAuthoritySource") == "none" else "yes"}
@@ -164,6 +166,13 @@ def terraform_interface(module: Path) -> tuple[set[str], set[str]]:
     return offered, required
 
 
+def without_forgotten(offered: set[str], module: Path) -> set[str]:
+    """Leaves out the resources that a `removed` block takes out of the state, and keeps."""
+    text = "".join(path.read_text() for path in module.rglob("*.tf"))
+    forgotten = re.findall(r"(?m)^removed \{\n  from = (\w+)\.(\w+)\n  lifecycle \{ destroy = false \}$", text)
+    return {each for each in offered if not any(f'resource "{kind}" "{name}"' in each for kind, name in forgotten)}
+
+
 def alerts(root: Path) -> set[str]:
     return {name for path in root.glob("monitoring/alerts.yaml") for name in re.findall(r"(?m)^ *- alert: (\w+)", path.read_text())}
 
@@ -228,7 +237,7 @@ class ReleasedStacksTest(unittest.TestCase):
             offered, required = terraform_interface(ROOT / module)
             offered_before, required_before = terraform_interface(RELEASES[release] / module)
             if offered_before:
-                self.assertEqual(set(), offered_before - offered, f"{module} of {release}")
+                self.assertEqual(set(), without_forgotten(offered_before, ROOT / module) - offered, f"{module} of {release}")
                 self.assertEqual(set(), required - required_before, f"{module} of {release} does not require these")
 
     def test_everyAlertKeepsItsName(self) -> None:

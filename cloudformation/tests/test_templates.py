@@ -40,6 +40,7 @@ PSEUDO = {
     "NetworkLoadBalancer.DNSName": "etcd-1.elb.us-east-1.amazonaws.com",
     "KeptLog": "/etcd-aws/etcd/id-1",
     "SnapshotBucket": "etcd-snapshots-1",
+    "SnapshotKey.Arn": "arn:aws:kms:us-east-1:123456789012:key/of-the-stack",
     "AuthoritySecret": "arn:aws:secretsmanager:us-east-1:123456789012:secret:Authority-1",
     "ClientSecret": "arn:aws:secretsmanager:us-east-1:123456789012:secret:Client-1",
 }
@@ -216,7 +217,7 @@ class Rendering:
         if name == "Fn::If":
             return self.render(argument[1 if self.condition(argument[0]) else 2])
         if name == "Fn::GetAtt":
-            return f"<{'.'.join(argument)}>"
+            return self.values.get(attribute := ".".join(argument), f"<{attribute}>")
         if name == "Fn::Sub":
             return self.substitute(argument)
         if name == "Fn::Base64":
@@ -406,10 +407,9 @@ class TemplatesTest(unittest.TestCase):
 
     def test_aCustomersKeyEncryptsTheSnapshotsAndTheNodesMayUseIt(self) -> None:
         key = "arn:aws:kms:us-east-1:123456789012:key/c"
-        for given, encryption in (("", {"SSEAlgorithm": "AES256"}), (key, {"SSEAlgorithm": "aws:kms", "KMSMasterKeyID": key})):
-            rendering = Rendering(Template("etcd-peers"), {"SnapshotKmsKey": given})
-            (bucket,) = rendering.of_type("AWS::S3::Bucket").values()
-            self.assertEqual([{"ServerSideEncryptionByDefault": encryption}], bucket["BucketEncryption"]["ServerSideEncryptionConfiguration"])
+        rendering = Rendering(Template("etcd-peers"), {"SnapshotKmsKey": key})
+        (bucket,) = rendering.of_type("AWS::S3::Bucket").values()
+        self.assertEqual([{"ServerSideEncryptionByDefault": {"SSEAlgorithm": "aws:kms", "KMSMasterKeyID": key}}], bucket["BucketEncryption"]["ServerSideEncryptionConfiguration"])
         allowed = normal(rendering.policies()["snapshots"])
         self.assertIn({"Sid": "EncryptSnapshots", "Effect": "Allow", "Action": ["kms:Decrypt", "kms:GenerateDataKey"], "Resource": key}, allowed)
 

@@ -7,7 +7,7 @@ import pytest
 
 from dependencies import Graph, every_graph, has_instances
 from test_released_stacks import RELEASES, template_in
-from test_templates import NAMES, Rendering, Template, listed
+from test_templates import NAMES, PSEUDO, Rendering, Template, listed
 
 pytestmark = pytest.mark.suite(name="scripts")
 
@@ -72,6 +72,16 @@ class BucketTest(unittest.TestCase):
 
     def test_itAcceptsOnlyTls(self) -> None:
         self.assertTrue(self.denies("s3:GetObject", principal="administrator", tls="false"))
+
+    def test_itHasAKeyThatStaysAndThatOnlyIamOpens(self) -> None:
+        key = self.stack.resources["SnapshotKey"]
+        self.assertEqual(("Retain", "Retain"), (key["DeletionPolicy"], key["UpdateReplacePolicy"]))
+        self.assertEqual([{"AWS": "123456789012"}], [each["Principal"] for each in key["Properties"]["KeyPolicy"]["Statement"]])
+        (rule,) = self.stack.resources["SnapshotBucket"]["Properties"]["BucketEncryption"]["ServerSideEncryptionConfiguration"]
+        self.assertEqual({"SSEAlgorithm": "aws:kms", "KMSMasterKeyID": PSEUDO["SnapshotKey.Arn"]}, rule["ServerSideEncryptionByDefault"])
+        self.assertIn((["kms:GenerateDataKey", "kms:Decrypt"], PSEUDO["SnapshotKey.Arn"]), [(each["Action"], each["Resource"]) for each in self.stack.statements()])
+        for parameters in ({"Snapshots": "no"}, {"SnapshotKmsKey": "arn:aws:kms:us-east-1:123456789012:key/c"}):
+            self.assertNotIn("SnapshotKey", Rendering(Template("etcd-peers"), parameters).resources)
 
     def test_itOutlivesItsStackWithItsPolicy(self) -> None:
         self.assertEqual(["Retain", "RetainExceptOnCreate"], [self.stack.resources[name]["DeletionPolicy"] for name in ("SnapshotBucket", "BucketPolicy")])

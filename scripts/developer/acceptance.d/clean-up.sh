@@ -21,10 +21,20 @@ buckets() {
 
 log_groups() { aws logs describe-log-groups --log-group-name-prefix "/etcd-aws/$name-" --query 'logGroups[].[logGroupName]' --output text; }
 
+# A key that waits for its deletion costs nothing.
+keys() {
+    local found key
+    found=$(aws resourcegroupstaggingapi get-resources --resource-type-filters kms:key --tag-filters Key=etcd-aws:cluster --output text \
+        --query "ResourceTagMappingList[?Tags[?Key == 'etcd-aws:cluster' && starts_with(Value, '$name-')]].[ResourceARN]") || return 1
+    for key in $found; do
+        aws kms describe-key --key-id "$key" --query "[KeyMetadata][?KeyState != 'PendingDeletion'].[KeyId]" --output text || return 1
+    done
+}
+
 # Fails if any list cannot be read.
 what_is_left() {
     local kind code=0
-    for kind in stacks running_instances volumes buckets log_groups; do
+    for kind in stacks running_instances volumes buckets keys log_groups; do
         "$kind" | sed "s/^/${kind/_/ }: /" || { echo "${kind/_/ }: cannot be listed" && code=1; }
     done
     return $code
@@ -84,6 +94,7 @@ clean_up() {
     for each in $(buckets); do
         if [[ $each == "$name"-* ]]; then delete_backups "$each" || true; else delete_bucket "$each"; fi
     done
+    for each in $(keys); do aws kms schedule-key-deletion --key-id "$each" --pending-window-in-days 7 >/dev/null && echo "AWS deletes the key $each in 7 days"; done || true
     for each in $(log_groups); do aws logs delete-log-group --log-group-name "$each" && echo "deleted the log group $each"; done || true
     for each in $(volumes); do aws ec2 delete-volume --volume-id "$each" && echo "deleted the volume $each"; done || true
     # S3 may list a deleted bucket for a while.

@@ -10,6 +10,7 @@ from xml.etree import ElementTree
 from moto.core.models import DEFAULT_ACCOUNT_ID as ACCOUNT
 from moto.ec2.models import ec2_backends
 from moto.ec2.utils import parse_user_data
+from moto.kms.models import kms_backends
 from moto.s3.models import s3_backends
 from werkzeug import Client, Request, Response
 
@@ -125,6 +126,9 @@ def correct_moto(action: str, request: Request, answer: Response) -> None:
     elif action in ("CreateTags", "DeleteTags"):  # moto keeps describing the first tags of a launch template
         for template in ec2.launch_templates.values():
             template.tags = template.get_tags()
+    elif action in ("CreateStack", "UpdateStack"):  # moto cannot read the policy of a key that a stack has created
+        for key in kms_backends[ACCOUNT][REGION].keys.values():
+            key.policy = key.policy if isinstance(key.policy, str) else json.dumps(key.policy)
     elif description := request.form.get("IpPermissions.1.Groups.1.Description"):  # moto describes only rules for addresses
         group = ec2.get_security_group_from_id(request.form["GroupId"])
         assert group
@@ -194,6 +198,9 @@ class Workspace:
         """The attributes of a resource, as the provider has read them back."""
         (instance,) = self.instances()[address]
         return dict(instance["attributes"])
+
+    def backup_bucket(self) -> str:
+        return str(self.output("backup_url").split("/")[2])
 
     def output(self, name: str) -> Any:
         return self.state()["outputs"][name]["value"]

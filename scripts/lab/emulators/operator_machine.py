@@ -63,6 +63,10 @@ class OperatorTest(DirectoryTest):
     def buckets(self) -> list[str]:
         return [bucket["Name"] for bucket in self.client("s3").list_buckets()["Buckets"]]
 
+    def enabled_keys(self) -> list[str]:
+        kms = self.client("kms")
+        return [each["KeyId"] for each in kms.list_keys()["Keys"] if kms.describe_key(KeyId=each["KeyId"])["KeyMetadata"]["KeyState"] == "Enabled"]
+
     def report_leader(self, group: str, value: int, minutes_ago: int = 1) -> None:
         metric = {"MetricName": "HasLeader", "Dimensions": [{"Name": "Group", "Value": group}], "Value": value, "Timestamp": time.time() - 60 * minutes_ago}
         self.client("cloudwatch").put_metric_data(Namespace="etcd-aws", MetricData=[metric])

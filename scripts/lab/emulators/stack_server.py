@@ -12,11 +12,12 @@ from datetime import datetime
 from pathlib import Path
 from typing import Any
 
+from moto.kms.models import kms_backends
 from moto.s3.models import s3_backends
 
 from dependencies import GROUP, STACK, Graph
 from emulators.account_server import ACCOUNT, AccountServer, Answer, Form, Refusal
-from test_templates import TEMPLATES, Rendering, Template
+from test_templates import PSEUDO, TEMPLATES, Rendering, Template
 
 BUCKET = "AWS::S3::Bucket"
 UPDATABLE = ("CREATE_COMPLETE", "UPDATE_COMPLETE", "UPDATE_ROLLBACK_COMPLETE", "IMPORT_COMPLETE", "IMPORT_ROLLBACK_COMPLETE")
@@ -240,6 +241,9 @@ class StackServer(AccountServer):
                 physical = {GROUP: stack.name, BUCKET: physical.lower()}.get(definition["Type"], physical)
                 if definition["Type"] == BUCKET:
                     s3_backends[ACCOUNT]["aws"].create_bucket(physical, "us-east-1")
+                if definition["Type"] == "AWS::KMS::Key":
+                    tags = [{"TagKey": each["Key"], "TagValue": each["Value"].replace(PSEUDO["AWS::StackName"], stack.name)} for each in definition["Properties"]["Tags"]]
+                    physical = kms_backends[ACCOUNT]["us-east-1"].create_key(None, "ENCRYPT_DECRYPT", "SYMMETRIC_DEFAULT", "", tags).id
                 stack.resources[name] = {"LogicalResourceId": name, "PhysicalResourceId": physical, "ResourceType": definition["Type"]}
             resource = stack.resources[name]
             self.report(stack, resource, f"{kind}_IN_PROGRESS")

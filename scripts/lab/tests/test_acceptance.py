@@ -54,12 +54,13 @@ class CommandTest(StandInTest):
         self.aws.add_stack("etcd", "CREATE_COMPLETE")
         self.client("s3").create_bucket(Bucket="etcd-accept-00000000-peers")
         self.client("logs").create_log_group(logGroupName="/etcd-aws/etcd-accept-00000000-Peers")
+        self.client("kms").create_key(Tags=[{"TagKey": "etcd-aws:cluster", "TagValue": "etcd-accept-00000000-Peers"}])
         self.of_others = self.inventory()
 
     def inventory(self) -> list[str]:
         logs = [each["logGroupName"] for each in self.client("logs").describe_log_groups()["logGroups"]]
         instances = [each["InstanceId"] for each in self.aws.instances if each["LifecycleState"] != "Terminated"]
-        return [*(each.name for each in self.aws.stacks if each.status != "DELETE_COMPLETE"), *self.buckets(), *logs, *instances]
+        return [*(each.name for each in self.aws.stacks if each.status != "DELETE_COMPLETE"), *self.buckets(), *self.enabled_keys(), *logs, *instances]
 
     def accept(self, *options: str, code: int = 1, answer: str = "yes") -> str:
         return run(*self.command, *options, text=f"{answer}\n", code=code, **self.environment)
@@ -113,10 +114,12 @@ class CommandTest(StandInTest):
         self.assertIn("nothing is left of etcd-accept-12345678 in eu-west-1", self.clean_up(said))
         self.assertEqual(self.of_others, self.inventory())
 
-    def test_aCleanUpDeletesTheKeptVolumesOfItsRun(self) -> None:
+    def test_aCleanUpDeletesTheKeptVolumesAndKeysOfItsRun(self) -> None:
+        self.client("kms").create_key(Tags=[{"TagKey": "etcd-aws:cluster", "TagValue": "etcd-accept-11111111-Peers"}])
         self.aws.volumes = [{"VolumeId": f"vol-{at}", "Size": 20, "State": "available", "cluster": f"etcd-accept-{str(at) * 8}-Peers"} for at in (0, 1)]
         self.assertIn("nothing is left", self.accept("--clean-up", "etcd-accept-11111111", code=0))
         self.assertEqual(["vol-0"], [each["VolumeId"] for each in self.aws.volumes])
+        self.assertEqual(self.of_others, self.inventory())
 
     def test_aGivenNameThatIsTakenIsLeftAlone(self) -> None:
         self.assertIn("the name etcd-accept-00000000 is taken", self.accept("--name", "etcd-accept-00000000"))
@@ -158,7 +161,7 @@ class CommandTest(StandInTest):
         write(self.node / "ill", "")
         said = self.accept("--keep")
         self.assertEqual([FAILED, *[NOT_RUN] * 7], self.results())
-        self.assertRegex(said, "(?s)this is left.*stacks: etcd-accept.*running instances: i-.*buckets: .*log groups: ")
+        self.assertRegex(said, "(?s)this is left.*stacks: etcd-accept.*running instances: i-.*buckets: .*keys: .*log groups: ")
         self.clean_up(said)
         self.assertEqual(self.of_others, self.inventory())
 

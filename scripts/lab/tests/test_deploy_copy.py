@@ -13,6 +13,7 @@ from support import ROOT, SCRIPTS, run
 
 pytestmark = pytest.mark.suite(name="deploy-scripts")
 
+COPY_KEY = f"arn:aws:kms:eu-west-1:{ACCOUNT}:key/copy"
 PAGE = runbooks.sections(ROOT / "docs/backup-copy.md")
 
 
@@ -25,10 +26,11 @@ class CopyCommandsTest(OperatorTest):
         self.deploy_stack("etcd-peers")
         create, turn_on = PAGE["Set it up"]
         bucket, rest = self.follow(create).split("\nCopyBucket\t")[1].split("\n", 1)
+        self.assertIn("CopyKmsKey\t", rest)
         self.assertIn("a@example.com. Confirm the subscription", rest)
         self.assertEqual(["<EmailTopic>"], self.aws.stack("etcd-copy").properties("CopyLagAlarm")["AlarmActions"])
         self.report_leader("etcd", 1)
-        self.assertRegex(self.follow(turn_on, COPY_BUCKET=bucket), "(?s)Copy the existing files.*metrics of the copy.*CopyRoleArn")
+        self.assertRegex(self.follow(turn_on, COPY_BUCKET=bucket, COPY_KEY=COPY_KEY), "(?s)Copy the existing files.*metrics of the copy.*CopyRoleArn")
         (rule,) = self.aws.stack("etcd").properties("SnapshotBucket")["ReplicationConfiguration"]["Rules"]
         self.assertEqual(f"arn:aws:s3:::{bucket}", rule["Destination"]["Bucket"])
         self.assertRegex(run(SCRIPTS / "destroy", "etcd-copy", text="etcd-copy\n", **self.environment), f"this stays.*\n  - the bucket {bucket}")
@@ -36,9 +38,9 @@ class CopyCommandsTest(OperatorTest):
 
     def test_aStackOfAReleaseIsToldToGetTheRoleFirst(self) -> None:
         self.aws.add_stack("etcd", "CREATE_COMPLETE").parameters = {"CopyBucket": ""}
-        self.assertIn("update once without CopyBucket", self.deploy_stack("etcd-peers", CopyBucket="copy"))
+        self.assertIn("update once without CopyBucket", self.deploy_stack("etcd-peers", CopyBucket="copy", CopyKmsKey=COPY_KEY))
         self.aws.stack("etcd").parameters = {"CopyBucket": "", "Settings": ""}
-        self.assertNotIn("update once", self.deploy_stack("etcd-peers", CopyBucket="copy"))
+        self.assertNotIn("update once", self.deploy_stack("etcd-peers", CopyBucket="copy", CopyKmsKey=COPY_KEY))
 
     def test_theJobForTheExistingFilesIsAValidRequest(self) -> None:
         jobs = []

@@ -60,6 +60,7 @@ class FailureTest(OperatorTest):
         self.assertRegex(self.deploy_stack("etcd-peers", code=1), "(?s)scripts/destroy etcd says why.*the bucket etcd-snapshotbucket-2 stays.*is ROLLBACK_COMPLETE")
         self.assertEqual(3, len(self.aws.snapshots))
         self.assertEqual(["etcd-snapshotbucket-2", "here"], sorted(self.buckets()))
+        self.assertEqual([self.aws.stack("etcd").resources["SnapshotKey"]["PhysicalResourceId"]], self.enabled_keys())
 
     def test_aFailedUpdateShowsItsOwnFailureAndDeletesNothing(self) -> None:
         self.deploy_stack("etcd-peers")

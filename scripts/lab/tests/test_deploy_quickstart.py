@@ -134,7 +134,7 @@ class QuickstartTest(OperatorTest):
         self.assertIn("--target i-00000000000000000", self.quickstart(*self.options, "--parameter", "WithProxy=no"))
 
     def test_nothingIsCreatedBeforeTheAnswer(self) -> None:
-        self.assertRegex(self.quickstart(answer="no", code=1), f"(?s)3 etcd members on t3.medium.*the private bucket {BUCKET}.*roughly [$]162 a month .*December 2026.*nothing was changed")
+        self.assertRegex(self.quickstart(answer="no", code=1), f"(?s)3 etcd members on t3.medium.*the private bucket {BUCKET}.*roughly [$]163 a month .*December 2026.*nothing was changed")
         self.assert_nothing_was_created()
 
     def test_theBucketIsCreatedInTheRegionAndOnlyAnOwnOneIsUsed(self) -> None:

@@ -235,6 +235,7 @@ class DeployTest(DirectoryTest):
     def test_aNewStackHasFormat1OnlyIfThatIsGiven(self) -> None:
         for name in ("etcd-peers", "etcd-proxy"):
             given = self.required(RELEASES[FORMAT_1], name) | {"OperatingSystem": "debian-12", "TlsAuthoritySource": "secretsmanager", "TlsAuthority": "ca"}
+            given |= {"AlarmTopicArn": "arn:aws:sns:us-east-1:123456789012:topic"} if name == "etcd-peers" else {}
             self.assertIn("needs StackFormat=1", self.refused(name, *self.upload, **given))
             self.deploy(name, *self.upload, **given, StackFormat="1")
             self.calls.write_text("")

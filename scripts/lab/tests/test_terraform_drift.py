@@ -35,6 +35,7 @@ REQUIRED = {
     "bundle": {"url": COMMON["BundleUrl"], "sha256": COMMON["BundleSha256"]},
     "etcd": {"url": COMMON["EtcdUrl"], "sha256": COMMON["EtcdSha256"]},
     "deletion_protection": False,
+    "alarm_email": "none",
 }
 # Each pair has variables of the module, and the parameters of the template that mean the same.
 CHANGES: list[tuple[dict[str, Any], dict[str, str]]] = [
@@ -113,8 +114,9 @@ class Pair:
         ids = {
             "AWS::StackName": name,
             "Group": name,
-            "SnapshotBucket": self.one("module.backup.aws_s3_bucket.backup")["bucket"],
-            "SnapshotBucket.Arn": self.one("module.backup.aws_s3_bucket.backup")["arn"],
+            "SnapshotBucket": (bucket := self.outputs["backup_url"].split("/")[2]),
+            "SnapshotBucket.Arn": f"arn:aws:s3:::{bucket}",
+            "SnapshotKey.Arn": self.outputs["backup_kms_key_arn"],
             "KeptLog": self.one("module.backup.aws_cloudwatch_log_group.copy")["name"],
             "AuthoritySecret": self.one("aws_secretsmanager_secret.authority")["arn"],
             "ClientSecret": self.outputs["client_secret_arn"],
@@ -247,14 +249,18 @@ class DriftTest(unittest.TestCase):
     def test_theBucketHasTheSamePolicyAndKeepsVersionsAsLong(self) -> None:
         for pair in self.pairs:
             expected = json.dumps(pair.properties("BucketPolicy")["PolicyDocument"])
-            expected = expected.replace("<SnapshotBucket.Arn>", pair.stack.values["SnapshotBucket.Arn"]).replace("<NodeRole.Arn>", pair.one("aws_iam_role.node")["arn"])
+            expected = expected.replace("<NodeRole.Arn>", pair.one("aws_iam_role.node")["arn"])
             self.assertEqual(json.loads(expected), json.loads(pair.one("module.backup.aws_s3_bucket_policy.backup")["policy"]))
             rules = pair.one("module.backup.aws_s3_bucket_lifecycle_configuration.backup")["rule"]
             (days,) = (each["noncurrent_days"] for rule in rules for each in rule["noncurrent_version_expiration"])
             self.assertEqual(pair.stack.values["SnapshotVersionDays"], str(days))
+            (encryption,) = pair.properties("SnapshotBucket")["BucketEncryption"]["ServerSideEncryptionConfiguration"]
+            (rule,) = pair.one("module.backup.aws_s3_bucket_server_side_encryption_configuration.backup")["rule"]
+            self.assertEqual(encryption.get("BucketKeyEnabled", False), rule["bucket_key_enabled"])
+            self.assert_same({"SSEAlgorithm": "sse_algorithm", "KMSMasterKeyID": "kms_master_key_id"}, [encryption["ServerSideEncryptionByDefault"]], rule["apply_server_side_encryption_by_default"])
             self.assertEqual("Enabled", pair.one("module.backup.aws_s3_bucket_versioning.backup")["versioning_configuration"][0]["status"])
 
-    def test_theGroupStaysWhenRestoreFromIsRemovedAndDestroyThenLeavesNothing(self) -> None:
+    def test_theGroupStaysWhenRestoreFromIsRemovedAndDestroyKeepsTheBackups(self) -> None:
         # The other tests read only what setUpClass has kept, so this one may destroy the clusters.
         write_configuration(self.workspace, VARIABLES | {"changed": VARIABLES["changed"] | {"restore_from": None}})
         planned = {address: actions for address, actions in self.workspace.planned().items() if address.startswith("module.")}
@@ -265,4 +271,5 @@ class DriftTest(unittest.TestCase):
             s3.put_object(self.pairs[0].stack.values["SnapshotBucket"], "plain/snapshot.db.gz", version)
         write_configuration(self.workspace, VARIABLES | {"changed": VARIABLES["changed"] | {"deletion_protection": False}})
         self.workspace.shell("tofu apply -auto-approve -refresh=false; tofu destroy -auto-approve -parallelism=30")
-        self.assertEqual(({}, []), (self.workspace.instances(), list(s3.buckets)))
+        self.assertEqual(({}, {pair.stack.values["SnapshotBucket"] for pair in self.pairs}), (self.workspace.instances(), set(s3.buckets)))
+        self.assertEqual(2, len(s3.get_bucket(self.pairs[0].stack.values["SnapshotBucket"]).keys.getlist("plain/snapshot.db.gz")))

@@ -127,10 +127,11 @@ class ExampleTest(DirectoryTest):
         (self.example.directory / "empty.tf").unlink()
 
     def destroy(self) -> None:
-        bucket = self.example.resource("module.etcd.module.backup.aws_s3_bucket.backup")["bucket"]
-        s3_backends[ACCOUNT]["aws"].put_object(bucket, "etcd/last.db.gz", b"data")
         self.example.shell(documented("Destroy the cluster", "tofu apply"), text="yes\n")
-        self.example.shell(documented("Destroy the cluster", "state rm"))
+        bucket, key = self.example.backup_bucket(), self.example.output("backup_kms_key_arn")
+        self.assertIn(key, self.example.shell(f"aws s3api get-bucket-encryption --bucket {bucket}"))
+        s3_backends[ACCOUNT]["aws"].put_object(bucket, "etcd/last.db.gz", b"old")
+        s3_backends[ACCOUNT]["aws"].put_object(bucket, "etcd/last.db.gz", b"data")
         self.example.shell(documented("Destroy the cluster", "tofu destroy"), text="yes\n")
         self.assertEqual({}, self.example.instances())
         self.assertEqual([], self.aws_cli("autoscaling describe-auto-scaling-groups")["AutoScalingGroups"])
@@ -138,3 +139,10 @@ class ExampleTest(DirectoryTest):
         self.assertEqual(["etcd/last.db.gz"], list(s3_backends[ACCOUNT]["aws"].get_bucket(bucket).keys))
         (kept,) = self.aws_cli("logs describe-log-groups")["logGroups"]
         self.assertRegex(kept["logGroupName"], "^/etcd-aws/etcd/.")
+        self.assertEqual("Enabled", self.aws_cli(f"kms describe-key --key-id {key}")["KeyMetadata"]["KeyState"])
+        self.assertNotIn("false", self.example.shell(f"aws s3api get-public-access-block --bucket {bucket} --output json"))
+
+        key = key.rpartition("/")[2]  # moto deletes a key only by its id
+        self.example.shell(f"BUCKET={bucket} KEY={key}\n{documented('Delete the backup', 'delete-bucket')}")
+        self.assertEqual([], self.aws_cli("s3api list-buckets")["Buckets"])
+        self.assertEqual("PendingDeletion", self.aws_cli(f"kms describe-key --key-id {key}")["KeyMetadata"]["KeyState"])

@@ -58,12 +58,12 @@ class AppliedExample(CloudInitAccount):
         shutil.copy(bundle_with_java(), example.directory / "etcd-aws.tar.gz")
         shutil.copy(etcd_release(ETCD_OF_NEW_STACKS).archive, example.directory / "etcd.tar.gz")
         write(example.directory / "settings_override.tf", SETTINGS)
-        example.shell("tofu init; tofu apply -auto-approve")
+        example.shell("tofu init; tofu apply -auto-approve -var alarm_email=none")
         self.member_policy = example.resource("module.etcd.aws_iam_role_policy.node")["policy"]
         self.client_policy = example.resource("aws_iam_role_policy.client")["policy"]
         self.member_data = base64.b64decode(example.resource("module.etcd.aws_launch_template.members")["user_data"]).decode()
         self.client_data = example.resource("aws_instance.client")["user_data"]
-        self.backup = example.resource("module.etcd.module.backup.aws_s3_bucket.backup")["bucket"]
+        self.backup = example.backup_bucket()
         # moto applies each Deny of a bucket's policy, whatever its condition. Ours are only for plain HTTP, and for actions that the role lacks.
         bucket: Any = s3_backends[ACCOUNT]["aws"].get_bucket(self.backup)
         bucket.get_permission = lambda action, resource: PermissionResult.NEUTRAL

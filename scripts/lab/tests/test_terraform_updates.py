@@ -24,7 +24,8 @@ pytestmark = [pytest.mark.suite(name="terraform-updates"), pytest.mark.deploy_to
 
 GROUP = "module.etcd.aws_autoscaling_group.members"
 TEMPLATE = "module.etcd.aws_launch_template.members"
-BUCKET = "module.etcd.module.backup.aws_s3_bucket.backup"
+BACKUP = "module.etcd.module.backup"
+RELEASED_BUCKET = "module.etcd.module.backup.aws_s3_bucket.backup"
 SECRETS = [f"module.etcd.aws_secretsmanager_secret.{name}" for name in ("authority", "client")]
 USERS_OF_OUTPUTS = ("aws_instance.client", "aws_iam_role_policy.client", "terraform_data.reads_secret", "terraform_data.reads_backup")
 WAIT = "ETCD_AWS_BOOTSTRAP_WAIT_IF_BACKUP_EXISTS=true"
@@ -56,6 +57,10 @@ DEMANDS = """module "etcd" {
 """
 
 
+def take_upgrade_steps(example: Workspace) -> None:
+    write(example.directory / "upgrade.auto.tfvars", f'earlier_backup = {{ bucket = "{example.backup_bucket()}", is_copied = false }}\n')
+
+
 def begin_with(release: str, example: Workspace, directory: Path) -> None:
     """Applies the example of a release to an empty account, and then puts today's sources back into `directory`/clone."""
     reset_moto()
@@ -67,12 +72,15 @@ def begin_with(release: str, example: Workspace, directory: Path) -> None:
     example.shell("tofu init")
     example.shell("tofu apply -auto-approve -parallelism=30")
     shutil.copytree(today, sources, dirs_exist_ok=True)
+    write(example.directory / "terraform.tfvars", 'alarm_email = "none"\n')
 
 
 class ReleasedProtectionTest(DirectoryTest):
     def test_theStateOf67242f7fKeepsItsResourcesAndItsProtection(self) -> None:
         example = Workspace(self.directory / "clone", EXAMPLE, self.stack.enter_context(contextlib.closing(ProviderAws())))
         begin_with("67242f7f", example, self.directory)
+        self.assertIn("set earlier_backup", " ".join(example.shell("tofu plan -refresh=false", code=1).split()))
+        take_upgrade_steps(example)
         self.assertEqual([], [address for address, actions in example.planned().items() if address.startswith("module.etcd.") and "delete" in actions])
         self.assertIn("deletion_protection refuses this plan", example.shell("tofu plan -refresh=false -var name=other", code=1))
 
@@ -108,18 +116,25 @@ class UpdatesTest(DirectoryTest):
 
     def upgrade_from_release(self) -> None:
         begin_with("590dd1c4", self.example, self.directory)
-        self.released_arns = [self.example.resource(address)["arn"] for address in (GROUP, BUCKET, *SECRETS)]
+        take_upgrade_steps(self.example)
+        self.released_bucket = self.example.resource(RELEASED_BUCKET)["bucket"]
+        self.released_arns = [self.example.resource(address)["arn"] for address in (GROUP, *SECRETS)]
         changed = {address: actions for address, actions in self.example.planned().items() if actions != ["create"]}
         of_client = {"aws_instance.client": ["delete", "create"], "connect": ["update"]}  # its released user data shows a secret
-        self.assertEqual(dict.fromkeys((GROUP, TEMPLATE, "module.etcd.aws_iam_role_policy.node"), ["update"]) | of_client, changed)
+        of_backup = [f"{BACKUP}.{name}" for name in ("aws_s3_bucket_public_access_block.backup", "aws_s3_bucket_server_side_encryption_configuration.backup", "aws_cloudwatch_log_group.copy")]
+        forgotten = dict.fromkeys((RELEASED_BUCKET, f"{BACKUP}.aws_cloudwatch_log_stream.copy"), ["forget"])
+        self.assertEqual(dict.fromkeys((GROUP, TEMPLATE, "module.etcd.aws_iam_role_policy.node", *of_backup), ["update"]) | forgotten | of_client, changed)
         self.apply("plan")
+        self.assertIn(self.example.output("backup_kms_key_arn"), self.example.shell(f"aws s3api get-bucket-encryption --bucket {self.released_bucket}"))
+        self.assertEqual({self.released_bucket, self.example.resource("aws_s3_bucket.software")["bucket"]}, set(s3_backends[ACCOUNT]["aws"].buckets))
 
     def meet_demands_of_company(self) -> None:
         for name, text in (("company.tf", COMPANY), ("company_override.tf", DEMANDS), ("agent.sh", SCRIPT)):
             write(self.example.directory / name, text)
         self.apply()
         resource = self.example.resource
-        self.assertEqual(self.released_arns, [resource(address)["arn"] for address in (GROUP, BUCKET, *SECRETS)])
+        self.assertEqual(self.released_arns, [resource(address)["arn"] for address in (GROUP, *SECRETS)])
+        self.assertEqual(self.released_bucket, self.example.backup_bucket())
         policy, role = resource("aws_iam_policy.company")["arn"], resource("module.etcd.aws_iam_role.node")
         self.assertEqual(policy, role["permissions_boundary"])
         self.assertIn(policy, self.example.shell(f"aws iam list-attached-role-policies --role-name {role['name']}"))
@@ -143,7 +158,8 @@ class UpdatesTest(DirectoryTest):
             "-var name=other",
             "-var name=other -var deletion_protection=false",
             *(f"-var name=other -target={address}" for address in USERS_OF_OUTPUTS),
-            *(f"-replace={address}" for address in ("aws_vpc.main", BUCKET, *SECRETS)),
+            *(f"-replace={address}" for address in ("aws_vpc.main", *SECRETS)),
+            "-var earlier_backup=null",
         ):
             self.assert_refused(f"-refresh=false {options}")
         self.assertIn("The cluster is in us-east-1", self.example.shell("AWS_REGION=eu-west-1 tofu plan", code=1))
@@ -182,19 +198,20 @@ class UpdatesTest(DirectoryTest):
         self.assert_default_tags()
         said = self.node.boot(self.user_data())
         self.assertIn(f" --set {WAIT} ", said)
-        self.assertIn(f"ETCD_AWS_SNAPSHOT_LOCATION=s3://{self.released_arns[1].removeprefix('arn:aws:s3:::')} ", said)
+        self.assertIn(f"ETCD_AWS_SNAPSHOT_LOCATION=s3://{self.released_bucket} ", said)
 
         self.example.shell(f"tofu taint {GROUP}")  # as an apply does that has waited for the restore in vain
         self.assert_refused("-refresh=false")
         self.example.shell(documented("If the group was deleted", "untaint"))
 
     def delete_bucket(self) -> None:
-        s3_backends[ACCOUNT]["aws"].delete_bucket(self.example.resource(BUCKET)["bucket"])
+        s3_backends[ACCOUNT]["aws"].delete_bucket(self.released_bucket)
+        (self.example.directory / "upgrade.auto.tfvars").unlink()
         self.assert_refused("")
         self.aws.actions.clear()
-        self.example.shell(documented("If the plan is refused", "baseline"), text="yes\n")
+        self.example.shell(documented("If the bucket was deleted", "baseline"), text="yes\n")
         self.assertNotIn("autoscaling:DeleteAutoScalingGroup", self.aws.actions)
-        self.assertIn(self.example.resource(BUCKET)["bucket"], s3_backends[ACCOUNT]["aws"].buckets)
+        self.assertIn(self.example.backup_bucket(), s3_backends[ACCOUNT]["aws"].buckets)
 
     def turn_protection_off(self) -> None:
         self.aws.refreshes.clear()

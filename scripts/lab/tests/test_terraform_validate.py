@@ -30,7 +30,7 @@ resource "aws_route_table_association" "private" {{
 }}
 """
 ARCHIVE = {"url": "s3://bucket/a.tar.gz", "sha256": SUM}
-REQUIRED = {"source": "../terraform/modules/members", "name": "etcd", "vpc_id": "vpc-1", "subnet_ids": ["subnet-1"], "bundle": ARCHIVE, "etcd": ARCHIVE}
+REQUIRED = {"source": "../terraform/modules/members", "name": "etcd", "vpc_id": "vpc-1", "subnet_ids": ["subnet-1"], "bundle": ARCHIVE, "etcd": ARCHIVE, "alarm_email": "none"}
 # By a part of the message.
 WRONG: dict[str, dict[str, Any]] = {
     "name must be at most 29": {"name": "etcd'"},
@@ -44,6 +44,7 @@ WRONG: dict[str, dict[str, Any]] = {
     "data_volume requires": {"data_volume": {"iops": 16000}},
     "restore_from must be": {"restore_from": "s3://bucket/etcd/"},
     "alarm_email must be": {"alarm_email": "ops"},
+    "earlier_backup.bucket must be": {"earlier_backup": {"bucket": "s3://bucket/etcd", "is_copied": False}},
     "monitoring.security_group_id must be": {"monitoring": {"security_group_id": "default"}},
     "permissions_boundary_arn must be": {"permissions_boundary_arn": "boundary"},
     "extra_policy_arns must contain": {"extra_policy_arns": {"agent": "arn:aws:iam::123456789012:role/agent"}},
@@ -53,6 +54,8 @@ WRONG: dict[str, dict[str, Any]] = {
 }
 UNFIT: dict[str, dict[str, Any]] = {
     "t4g.large does not have the architecture amd64": {"instance_type": "t4g.large"},
+    "The alarms would notify nobody": {"alarm_email": None},
+    "would stop the copy of the backup": {"earlier_backup": {"bucket": "bucket", "is_copied": True}},
     "a member needs 10 GiB of memory": {"database_quota_gib": 8},
 }
 

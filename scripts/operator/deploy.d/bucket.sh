@@ -32,6 +32,7 @@ try_to_create_bucket() { # BUCKET ACCOUNT REGION
 
 # For the bucket of the snapshots. "aws s3 rb --force" does not delete versions.
 how_to_delete_backups() { echo "To delete it with all backups, choose Empty for it in the S3 console, and run: aws s3 rb s3://$1"; } # BUCKET
+how_to_delete_key() { echo "The backups need it. After the bucket, delete it with: aws kms schedule-key-deletion --key-id $1"; } # KEY
 
 # Deletes only what deploy has uploaded. With other objects, the bucket stays.
 delete_bucket() { # BUCKET

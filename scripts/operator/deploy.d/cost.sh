@@ -32,6 +32,7 @@ member_items() { # COUNT
     item volumes "$1" $(($(number DataVolumeIops) - 3000)) 0.005
     if [[ $(value Snapshots) == yes ]]; then item "requests to S3" 6; fi
     if [[ $(value Snapshots) == yes && $(value AutomaticRecovery) == yes ]]; then item "requests to S3" "$1" 360 "$HOURS" 0.000005; fi # signs of life
+    if [[ $(value Snapshots) == yes && -z $(value SnapshotKmsKey) ]]; then item "KMS key" 1; fi
     if [[ -n $(value CopyBucket) ]]; then item "requests and metrics of the copy" 4; fi
     if [[ $(value Alarms) == yes ]]; then
         item "metrics and alarms" 8 0.40

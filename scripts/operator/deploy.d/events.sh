@@ -160,16 +160,26 @@ follow_stack() { # START PAUSE [CHANGE-SET]: CloudFormation's time before the ch
     done
 }
 
-# A rollback keeps the bucket of the snapshots. S3 deletes only an empty one.
+kept_by_rollback() { awk -F '\t' -v kind="$1" '$4 == kind && $5 == "DELETE_SKIPPED" { print $6 }' "$work/events"; } # TYPE
+
+# A rollback keeps the bucket of the snapshots, and its key. S3 deletes only an empty bucket.
 delete_empty_buckets() {
-    local bucket
+    local bucket key stays=""
     while read -r bucket; do
         if aws s3api delete-bucket --bucket "$bucket" >/dev/null; then
             echo "deleted the empty bucket $bucket"
         else
             echo "the bucket $bucket stays. $(how_to_delete_backups "$bucket")"
+            stays=yes
         fi
-    done < <(awk -F '\t' '$4 == "AWS::S3::Bucket" && $5 == "DELETE_SKIPPED" { print $6 }' "$work/events")
+    done < <(kept_by_rollback AWS::S3::Bucket)
+    for key in $(kept_by_rollback AWS::KMS::Key); do
+        if [[ -z $stays ]] && aws kms schedule-key-deletion --key-id "$key" --pending-window-in-days 7 >/dev/null; then
+            echo "AWS deletes the unused KMS key $key in 7 days"
+        else
+            echo "the KMS key $key stays. $(how_to_delete_key "$key")"
+        fi
+    done
 }
 
 explain_failure() {

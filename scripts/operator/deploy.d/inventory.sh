@@ -118,9 +118,10 @@ show_last_snapshot() { # GROUP
 }
 
 what_stays() { # GROUP
-    local bucket log
-    bucket=$(beside "$1" SnapshotBucket) log=$(beside "$1" KeptLog)
+    local bucket key log
+    bucket=$(beside "$1" SnapshotBucket) key=$(beside "$1" SnapshotKey) log=$(beside "$1" KeptLog)
     if [[ -n $bucket ]]; then echo "  - the bucket $bucket, \$$S3_GB_MONTH a month for each GB. $(how_to_delete_backups "$bucket")"; fi
+    if [[ -n $key ]]; then echo "  - the KMS key $key, \$1 a month. $(how_to_delete_key "$key")"; fi
     if [[ -n $log ]]; then echo "  - the audit log, for cents, until its lines expire. To delete it, run: aws logs delete-log-group --log-group-name $log"; fi
     [[ -n $(beside "$1" NodeRole)$bucket$log ]] || return 0 # proxies keep no volume
     aws ec2 describe-volumes --filters "Name=tag:etcd-aws:cluster,Values=$1" Name=status,Values=available --query 'Volumes[].[VolumeId, Size]' --output text |

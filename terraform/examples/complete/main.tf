@@ -28,8 +28,13 @@ variable "instance_type" {
 }
 
 variable "alarm_email" {
-  description = "An e-mail address that the alarms notify."
+  description = "An e-mail address that the alarms notify, or none."
   type        = string
+}
+
+variable "earlier_backup" {
+  description = "Only for a cluster that release 0.9.0 or an earlier one has created. See docs/upgrade-notes.md."
+  type        = object({ bucket = string, is_copied = bool })
   default     = null
 }
 
@@ -55,6 +60,7 @@ module "etcd" {
   architecture        = var.architecture
   instance_type       = var.instance_type
   alarm_email         = var.alarm_email
+  earlier_backup      = var.earlier_backup
   deletion_protection = var.deletion_protection
   tags                = local.tags
 }
@@ -67,4 +73,9 @@ output "connect" {
 output "backup_url" {
   description = "The cluster's backup."
   value       = module.etcd.backup_url
+}
+
+output "backup_kms_key_arn" {
+  description = "The KMS key of the backup."
+  value       = module.etcd.backup_kms_key_arn
 }

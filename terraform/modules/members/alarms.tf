@@ -94,7 +94,7 @@ resource "aws_cloudwatch_metric_alarm" "members" {
 
 # Not encrypted, because CloudWatch cannot publish to a topic with AWS's own key.
 resource "aws_sns_topic" "email" {
-  count = var.alarm_email == null ? 0 : 1
+  count = coalesce(var.alarm_email, "none") == "none" ? 0 : 1
 
   name = "${var.name}-alarms"
   tags = local.tags

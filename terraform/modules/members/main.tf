@@ -1,7 +1,7 @@
 # The members of an etcd cluster. docs/terraform.md explains how to use this module.
 
 terraform {
-  required_version = ">= 1.9"
+  required_version = ">= 1.10"
   required_providers {
     aws = {
       source  = "hashicorp/aws"
@@ -30,12 +30,12 @@ locals {
 module "backup" {
   source = "./backup"
 
-  name          = var.name
-  node_role_arn = aws_iam_role.node.arn
-  kms_key_arn   = var.kms_key_arns.backup
-  version_days  = var.backup_version_days
-  force_destroy = !var.deletion_protection
-  tags          = local.tags
+  name           = var.name
+  node_role_arn  = aws_iam_role.node.arn
+  kms_key_arn    = var.kms_key_arns.backup
+  version_days   = var.backup_version_days
+  earlier_bucket = try(var.earlier_backup.bucket, null)
+  tags           = local.tags
 }
 
 # The first node fills both secrets, so no key is in Terraform's state.

@@ -53,6 +53,11 @@ output "backup_url" {
   depends_on  = [terraform_data.baseline]
 }
 
+output "backup_kms_key_arn" {
+  description = "The KMS key that encrypts new files of the backup. Whoever reads the backup needs kms:Decrypt for it."
+  value       = module.backup.kms_key_arn
+}
+
 output "log_group_name" {
   description = "The log group with the audit lines, and with the reason of a failed first boot."
   value       = aws_cloudwatch_log_group.audit.name

@@ -85,7 +85,7 @@ locals {
       },
     ],
     [for key in compact([var.kms_key_arns.tls]) : { Sid = "EncryptTheAuthority", Action = ["kms:Decrypt", "kms:GenerateDataKey"], Resource = [key] }],
-    [for key in compact([var.kms_key_arns.backup]) : { Sid = "EncryptSnapshots", Action = ["kms:Decrypt", "kms:GenerateDataKey"], Resource = [key] }],
+    [{ Sid = "EncryptSnapshots", Action = ["kms:Decrypt", "kms:GenerateDataKey"], Resource = [module.backup.kms_key_arn] }],
     [for bucket in local.source_buckets : {
       Sid      = "ReadTheSource"
       Action   = ["s3:ListBucket", "s3:ListBucketVersions", "s3:GetBucketVersioning", "s3:GetObject", "s3:GetObjectVersion"]

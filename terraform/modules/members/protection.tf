@@ -62,6 +62,7 @@ resource "terraform_data" "baseline" {
       error_message = <<-TEXT
         deletion_protection refuses this plan, because it replaces the cluster's group, security group, backup or secrets.
         Undo the change that causes this, such as another name or vpc_id.
+        If you have upgraded the module from 0.9.0 or earlier, set earlier_backup: see docs/upgrade-notes.md.
         To give the cluster up, first apply deletion_protection = false without that change.
         If you have changed nothing, see "If the plan is refused" in docs/terraform.md.
       TEXT

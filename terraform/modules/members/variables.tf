@@ -55,7 +55,7 @@ variable "cluster_size" {
 }
 
 variable "deletion_protection" {
-  description = "Whether AWS refuses to destroy the cluster, the plan refuses to replace it, and a group that is created again waits for a restore. Apply `false` before you destroy the cluster. A destroy then also deletes the backup."
+  description = "Whether AWS refuses to destroy the cluster, the plan refuses to replace it, and a group that is created again waits for a restore. Apply `false` before you destroy the cluster."
   type        = bool
   default     = true
   nullable    = false
@@ -150,7 +150,7 @@ variable "session_manager" {
 }
 
 variable "kms_key_arns" {
-  description = "Your own KMS keys for the volumes, the backup and the TLS secrets. The key for the volumes must allow the service-linked role of Auto Scaling, or no instance starts. After a change, keep the old keys enabled, because older files still need them."
+  description = "Your own KMS keys for the volumes, the backup and the TLS secrets. Without one for the backup, the module creates one. The key for the volumes must allow the service-linked role of Auto Scaling, or no instance starts. After a change, keep the old keys enabled, because older files still need them."
   type        = object({ volumes = optional(string), backup = optional(string), tls = optional(string) })
   default     = {}
   nullable    = false
@@ -218,6 +218,22 @@ variable "backup_version_days" {
   nullable    = false
 }
 
+variable "earlier_backup" {
+  description = "Only for a cluster that release 0.9.0 or an earlier one has created: the bucket in its output backup_url, and whether S3 replicates that bucket."
+  type        = object({ bucket = string, is_copied = bool })
+  default     = null
+
+  validation {
+    condition     = var.earlier_backup == null || can(regex("^[a-z0-9][a-z0-9.-]{2,62}$", var.earlier_backup.bucket))
+    error_message = "earlier_backup.bucket must be the name of a bucket, without s3:// and without a path."
+  }
+
+  validation {
+    condition     = !try(var.earlier_backup.is_copied, false) || var.kms_key_arns.backup != null
+    error_message = "A new KMS key would stop the copy of the backup. Create a key, let your replication copy the files that it encrypts, and set kms_key_arns.backup to it. See \"With Terraform\" in docs/backup-copy.md."
+  }
+}
+
 variable "restore_from" {
   description = "The backup with whose data a new cluster starts, as s3://BUCKET/GROUP. It is only read, and only used once."
   type        = string
@@ -239,13 +255,18 @@ variable "restore_accept_data_loss" {
 # --- Alarms and monitoring
 
 variable "alarm_email" {
-  description = "An e-mail address that the alarms notify. AWS first sends a link that you must confirm."
+  description = "An e-mail address that the alarms notify. AWS first sends a link that you must confirm. Required without alarm_topic_arn: write \"none\" to notify nobody."
   type        = string
   default     = null
 
   validation {
-    condition     = var.alarm_email == null || can(regex("^[^@\\s]+@[^@\\s]+$", var.alarm_email))
-    error_message = "alarm_email must be one e-mail address."
+    condition     = var.alarm_email == null || can(regex("^(none|[^@\\s]+@[^@\\s]+)$", var.alarm_email))
+    error_message = "alarm_email must be one e-mail address, or none."
+  }
+
+  validation {
+    condition     = var.alarm_email != null || var.alarm_topic_arn != null
+    error_message = "The alarms would notify nobody, so a backup could fail for days. Set alarm_email or alarm_topic_arn. To notify nobody, set alarm_email = \"none\"."
   }
 }
 

@@ -1,4 +1,4 @@
-# The backup and the copy of the audit log. They are a module of their own, so that one `state rm` lets them outlive the cluster.
+# The backup, its key and the copy of the audit log. They outlive the cluster.
 
 terraform {
   required_providers {
@@ -9,37 +9,105 @@ terraform {
 variable "name" { type = string }
 variable "node_role_arn" { type = string }
 variable "kms_key_arn" { type = string }
+variable "earlier_bucket" { type = string }
 variable "version_days" { type = number }
-variable "force_destroy" { type = bool }
 variable "tags" { type = map(string) }
 
-resource "aws_s3_bucket" "backup" {
-  bucket_prefix = "${var.name}-backup-"
-  force_destroy = var.force_destroy
+data "aws_caller_identity" "current" {}
+data "aws_partition" "current" {}
+
+locals {
+  retained = { DeletionPolicy = "Retain", UpdateReplacePolicy = "Retain" }
+
+  # The key's policy leaves the decision to IAM. ReadOnlyAccess does not allow kms:Decrypt.
+  key = {
+    Description = "Encrypts the backup of the etcd cluster ${var.name}"
+    KeyPolicy = {
+      Version = "2012-10-17"
+      Statement = [{
+        Effect    = "Allow"
+        Principal = { AWS = "arn:${data.aws_partition.current.partition}:iam::${data.aws_caller_identity.current.account_id}:root" }
+        Action    = "kms:*"
+        Resource  = "*"
+      }]
+    }
+  }
+
+  template = {
+    Resources = merge(
+      { Nothing = { Type = "AWS::CloudFormation::WaitConditionHandle" } }, # a stack needs one resource
+      var.earlier_bucket == null ? { Backup = merge(local.retained, { Type = "AWS::S3::Bucket" }) } : {},
+      var.kms_key_arn == null ? { Key = merge(local.retained, { Type = "AWS::KMS::Key", Properties = local.key }) } : {},
+    )
+    Outputs = merge(
+      { Cluster = { Value = var.name } },
+      var.earlier_bucket == null ? { Bucket = { Value = { Ref = "Backup" } } } : {},
+      var.kms_key_arn == null ? { Key = { Value = { "Fn::GetAtt" = ["Key", "Arn"] } } } : {},
+    )
+  }
+
+  bucket      = var.earlier_bucket == null ? terraform_data.bucket.output : var.earlier_bucket
+  bucket_arn  = "arn:${data.aws_partition.current.partition}:s3:::${local.bucket}"
+  kms_key_arn = var.kms_key_arn == null ? lookup(aws_cloudformation_stack.kept.outputs, "Key", null) : var.kms_key_arn
+}
+
+# Replacing this gives the cluster a new, empty bucket.
+resource "terraform_data" "generation" {
+  triggers_replace = [var.name, var.earlier_bucket]
+}
+
+# Terraform deletes each bucket and key that it manages, or fails. CloudFormation can leave them.
+resource "aws_cloudformation_stack" "kept" {
+  name          = "etcd-aws-${var.name}-${substr(terraform_data.generation.id, 0, 8)}"
+  template_body = jsonencode(local.template)
   tags          = var.tags
 }
 
+# Each update of a stack makes its outputs unknown, which would replace the cluster.
+resource "terraform_data" "bucket" {
+  input            = lookup(aws_cloudformation_stack.kept.outputs, "Bucket", "")
+  triggers_replace = terraform_data.generation.id
+
+  lifecycle {
+    ignore_changes = [input]
+  }
+}
+
+# Releases up to 0.9.0 managed these two. The nodes create the stream.
+removed {
+  from = aws_s3_bucket.backup
+  lifecycle { destroy = false }
+}
+
+removed {
+  from = aws_cloudwatch_log_stream.copy
+  lifecycle { destroy = false }
+}
+
 resource "aws_s3_bucket_public_access_block" "backup" {
-  bucket                  = aws_s3_bucket.backup.bucket
+  bucket                  = local.bucket
   block_public_acls       = true
   block_public_policy     = true
   ignore_public_acls      = true
   restrict_public_buckets = true
+  skip_destroy            = true
 }
 
 resource "aws_s3_bucket_server_side_encryption_configuration" "backup" {
-  bucket = aws_s3_bucket.backup.bucket
+  bucket = local.bucket
 
   rule {
+    bucket_key_enabled = var.kms_key_arn == null # the policy of an operator's key may expect each file as the context
+
     apply_server_side_encryption_by_default {
-      sse_algorithm     = var.kms_key_arn == null ? "AES256" : "aws:kms"
-      kms_master_key_id = var.kms_key_arn
+      sse_algorithm     = "aws:kms"
+      kms_master_key_id = local.kms_key_arn
     }
   }
 }
 
 resource "aws_s3_bucket_versioning" "backup" {
-  bucket = aws_s3_bucket.backup.bucket
+  bucket = local.bucket
 
   versioning_configuration {
     status = "Enabled"
@@ -81,14 +149,14 @@ resource "aws_s3_bucket_policy" "backup" {
         Effect    = "Deny"
         Principal = "*"
         Action    = "s3:*"
-        Resource  = [aws_s3_bucket.backup.arn, "${aws_s3_bucket.backup.arn}/*"]
+        Resource  = [local.bucket_arn, "${local.bucket_arn}/*"]
         Condition = { Bool = { "aws:SecureTransport" = "false" } }
       },
       {
         Effect    = "Deny" # even if the role gets more permissions
         Principal = "*"
         NotAction = ["s3:Get*", "s3:List*", "s3:PutObject", "s3:DeleteObject", "s3:AbortMultipartUpload"]
-        Resource  = [aws_s3_bucket.backup.arn, "${aws_s3_bucket.backup.arn}/*"]
+        Resource  = [local.bucket_arn, "${local.bucket_arn}/*"]
         Condition = { ArnEquals = { "aws:PrincipalArn" = var.node_role_arn } }
       },
     ]
@@ -99,13 +167,10 @@ resource "aws_s3_bucket_policy" "backup" {
 resource "aws_cloudwatch_log_group" "copy" {
   name_prefix       = "/etcd-aws/${var.name}/"
   retention_in_days = 365
+  skip_destroy      = true
   tags              = var.tags
 }
 
-resource "aws_cloudwatch_log_stream" "copy" {
-  log_group_name = aws_cloudwatch_log_group.copy.name
-  name           = "audit"
-}
-
-output "bucket" { value = aws_s3_bucket.backup.bucket }
-output "log_group" { value = aws_cloudwatch_log_stream.copy.log_group_name }
+output "bucket" { value = local.bucket }
+output "kms_key_arn" { value = local.kms_key_arn }
+output "log_group" { value = aws_cloudwatch_log_group.copy.name }
