@@ -344,7 +344,7 @@ class StackTest(DirectoryTest):
         (self.answers / "describe-images").write_text("printf 'x86_64\\t/dev/xvda\\n'\nexit\n")
         template = self.put_template("etcd-peers", values)
         given = [part for key, value in values.items() for part in ("--parameter", f"{key}={value}")]
-        self.script("deploy", "stack", "etcd", template, *given, "--skip-limit-check", "--yes")
+        self.script("deploy", "stack", "etcd", template, *given, "--parameter", "AlarmEmail=none", "--skip-limit-check", "--yes")
         self.assertEqual(3, self.group()["DesiredCapacity"])
 
         os.symlink(SCRIPTS, f"{self.directory}/scripts")

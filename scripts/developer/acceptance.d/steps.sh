@@ -83,7 +83,8 @@ step_7() {
 }
 
 deploy_quickstart() { # [OPTION]...
-    "$root/scripts/deploy" quickstart "$name" --newest-image "$system" --parameter "Architecture=$architecture" ${options[@]+"${options[@]}"} "$@" --yes
+    "$root/scripts/deploy" quickstart "$name" --newest-image "$system" --parameter "Architecture=$architecture" --parameter AlarmEmail=none \
+        ${options[@]+"${options[@]}"} "$@" --yes
     [[ $(from_stack Output SnapshotLocation) == "s3://$name-"* ]] || fail "the name of the backup's bucket does not begin with $name. Delete that bucket yourself"
     group=$(from_stack Output PeersGroupName)
     proxy=$(instances_in "$(from_stack Output ProxyGroupName)" | cut -f 1)

@@ -11,11 +11,12 @@ from pathlib import Path
 from typing import Any
 
 from emulators.account_server import MODELS
-from emulators.stack_server import StackServer
+from emulators.stack_server import UPDATABLE, StackServer
 from server import aws_cli_settings, listen, reset_moto, serve
 from support import PATIENCE_SECONDS, ROOT, SCRIPTS, DirectoryTest, run, sha256, write
 
 AMD64_PROGRAM = b"\x7fELF".ljust(18, b"\0") + b"\x3e\0"
+NO_ADDRESS = ("--parameter", "AlarmEmail=none")
 THROTTLED = "An error occurred (Throttling) when calling the operation (reached max retries: 7): Rate exceeded"
 DENIED = "An error occurred (AccessDenied) when calling the operation: User: someone is not authorized to perform it"
 (ETCD_VERSION,) = re.findall(r"(?m)^readonly ETCD_VERSION=(.*)$", (SCRIPTS / "deploy").read_text())
@@ -76,5 +77,7 @@ class OperatorTest(DirectoryTest):
         self.client("s3").create_bucket(Bucket="here")
         bundle = pack_program(self.directory / "bundle.tar.gz", "etcd-aws/java/bin/java")
         upload = ["--upload", "s3://here/a", *([] if template == "network" else ["--bundle", str(bundle)])]
+        if template in ("etcd-peers", "quickstart") and not any(each.status in UPDATABLE for each in self.aws.stacks if each.name == "etcd"):
+            options = (*NO_ADDRESS, *options)
         command: list[str | Path] = [SCRIPTS / "deploy", "stack", "etcd", ROOT / f"cloudformation/{template}.yaml", *upload, "--yes", *self.options, *options, *options_for(parameters)]
         return run(*command, code=code, text="", timeout=PATIENCE_SECONDS, **self.environment)

@@ -31,7 +31,7 @@ class ClusterTest(OperatorTest):
         release = self.directory / "sources/target/release/etcd-aws-1.2.3"
         if not release.exists():
             make_release(self.directory / "sources")
-        return run(release / "scripts/deploy", "quickstart", "etcd", "--java", "none", "--yes", *options, code=code, **self.environment)
+        return run(release / "scripts/deploy", "quickstart", "etcd", "--java", "none", "--yes", "--parameter", "AlarmEmail=none", *options, code=code, **self.environment)
 
 
 class RefusedUpdateTest(ClusterTest):

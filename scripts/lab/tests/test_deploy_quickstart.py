@@ -13,7 +13,7 @@ from botocore import xform_name
 import runbooks
 from emulators.account_server import JSON_MODELS, MODELS
 from emulators.operator_machine import DENIED, OperatorTest
-from emulators.stack_server import Failure
+from emulators.stack_server import UPDATABLE, Failure
 from support import ROOT, SCRIPTS, run, write
 from test_templates import Template
 
@@ -50,7 +50,9 @@ class QuickstartTest(OperatorTest):
     def setUpClass(cls) -> None:
         cls.release = make_release(Path(cls.enterClassContext(tempfile.TemporaryDirectory())))
 
-    def quickstart(self, *options: str, answer: str = "yes", code: int = 0) -> str:
+    def quickstart(self, *options: str, answer: str = "yes", address: str = "none", code: int = 0) -> str:
+        if not any(each.status in UPDATABLE for each in self.aws.stacks if each.name == "etcd"):
+            answer = f"{address}\n{answer}"
         (command,) = runbooks.block("One command", "scripts/deploy quickstart").splitlines()
         return run("env", "-C", self.release, *command.split(), "--java", self.java, *options, text=f"{answer}\n", code=code, **self.environment)
 
@@ -132,6 +134,13 @@ class QuickstartTest(OperatorTest):
         self.assertIn("the first failure: NatAddress (AWS::EC2::EIP) of stack etcd-Network-1: The maximum number", said)
         self.assertEqual([], self.buckets())
         self.assertIn("--target i-00000000000000000", self.quickstart(*self.options, "--parameter", "WithProxy=no"))
+
+    def test_aNewStackGetsAnAddressForItsAlarmsOrAClearNo(self) -> None:
+        for options, address in (((), "yes"), ((), ""), (("--yes",), "a@example.com"), (("--yes", "--parameter", "AlarmEmail="), "")):
+            self.assertIn("or --parameter AlarmEmail=none; nothing was changed", self.quickstart(*self.options, *options, address=address, code=2))
+            self.assert_nothing_was_created()
+        self.assertIn("a@example.com. Confirm the subscription", self.quickstart(*self.options, address="a@example.com"))
+        self.assertEqual("a@example.com", self.aws.stack("etcd-Peers-2").properties("EmailSubscription")["Endpoint"])
 
     def test_nothingIsCreatedBeforeTheAnswer(self) -> None:
         self.assertRegex(self.quickstart(answer="no", code=1), f"(?s)3 etcd members on t3.medium.*the private bucket {BUCKET}.*roughly [$]163 a month .*December 2026.*nothing was changed")

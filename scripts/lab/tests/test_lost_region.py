@@ -23,7 +23,7 @@ class LostRegionTest(OperatorTest):
         listing = run("bash", "-ec", runbooks.block("The region is lost", "aws s3 ls"), **self.environment)
         self.assertEqual(["PRE", "@changes/", "PRE", "etcd-1/"], listing.split())
         deploy = runbooks.block("The region is lost", "--restore-from").strip()
-        said = run("env", "-C", release, "bash", "-ec", f"{deploy} --java {self.java}", text="yes\n", GROUP="etcd-1", **self.environment)
+        said = run("env", "-C", release, "bash", "-ec", f"{deploy} --java {self.java}", text="none\nyes\n", GROUP="etcd-1", **self.environment)
 
         self.assertRegex(said, r"(?s)last moment: \S+, revision 5( at least)?\n.*CREATE stack etcd .* region eu-west-1.*costs roughly.*new certificates")
         self.assertEqual("s3://copy/etcd-1", self.aws.stack("etcd-Peers-2").parameters["RestoreFrom"])

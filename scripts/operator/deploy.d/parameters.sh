@@ -67,6 +67,19 @@ parse_restore_from() {
     given[RestoreFrom]=${given[RestoreFrom]%/}
 }
 
+# A new stack's alarms notify nobody only if the operator says so. An empty value may be a variable that was not set.
+choose_alarm_address() {
+    local address=${given[AlarmEmail]:-}
+    has_parameter AlarmEmail || return 0
+    if [[ $type == CREATE && -z $address$(value AlarmTopicArn) && $(value Alarms) != no ]]; then
+        if [[ -z $yes ]]; then read -r -p "Which e-mail address should the alarms notify? [ADDRESS/none] " address || true; fi
+        [[ $address =~ ^(none|[^@[:space:],]+@[^@[:space:],]+)$ ]] ||
+            fail 2 "the alarms need an address, or a backup could fail for days. Add --parameter AlarmEmail=ADDRESS, or --parameter AlarmEmail=none; nothing was changed"
+        given[AlarmEmail]=$address
+    fi
+    if [[ $address == none ]]; then given[AlarmEmail]=""; fi
+}
+
 give() { # KEY=VALUE
     [[ $1 =~ ^[A-Za-z0-9]+= ]] || fail 2 "--parameter requires KEY=VALUE, with only letters and digits in KEY"
     given[${1%%=*}]=${1#*=}

@@ -62,6 +62,7 @@ prepare_stack() {
     check_settings
     check_restore
     check_quorum
+    choose_alarm_address
 }
 
 # The reason of the change set names no resource. Fails if the events name none either.
