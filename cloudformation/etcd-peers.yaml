@@ -50,9 +50,8 @@ Parameters:
     Default: ''
     AllowedValues: ['', 'no', 'yes']
     Description: >-
-      If `yes`, AWS refuses to delete the auto scaling group, and a group that is created again waits for a restore. Set it
-      in an update, because a failed creation could not be rolled back. If empty, the stack does not set the protection.
-      Turning it on or off replaces the instances one by one.
+      If `yes`, AWS refuses to delete the auto scaling group. Set it in an update, because a failed creation could not be
+      rolled back. If empty, the stack does not set the protection.
   ClusterToken:
     Type: String
     Default: ''
@@ -418,7 +417,6 @@ Conditions:
   HasSettings: !Not [!Equals [!Ref Settings, '']]
   SetsProtection: !Not [!Equals [!Ref DeletionProtection, '']]
   IsProtected: !Equals [!Ref DeletionProtection, 'yes']
-  Waits: !And [!Condition IsProtected, !Condition HasBucket]
   Recovers: !Equals [!Ref AutomaticRecovery, 'yes']
   AcceptsLoss: !And [!Condition HasRestore, !Equals [!Ref RestoreAcceptDataLoss, 'yes']]
   HasAlarms: !Equals [!Ref Alarms, 'yes']
@@ -1015,7 +1013,7 @@ Resources:
               etcd-aws setup --role member \
                   --etcd '${EtcdUrl}' --etcd-sha256 '${EtcdSha256}' --cluster-token '${Token}' \
                   --data-device auto --group '${AWS::StackName}' ${TlsOption} ${BalancerOption} ${NameOption} ${HealthOption} ${MetricsOption} \
-                  --etcd-set "ETCD_QUOTA_BACKEND_BYTES=$((${DatabaseQuota} << 30))" ${AgentOption} ${SnapshotOption}${RestoreOption}${LossOption}${WaitOption} --ec2-clock --audit-log '/etcd-aws/${AWS::StackName}' \
+                  --etcd-set "ETCD_QUOTA_BACKEND_BYTES=$((${DatabaseQuota} << 30))" ${AgentOption} ${SnapshotOption}${RestoreOption}${LossOption} --ec2-clock --audit-log '/etcd-aws/${AWS::StackName}' \
                   --etcd-set ETCD_WATCH_PROGRESS_NOTIFY_INTERVAL=5s --set 'AUDIT_LOG_COPY=${KeptLog}' --signal '${AWS::StackName}/Group'${RecoveryOption}${ScrapeOption}${SettingsOption}
             # The certificates must contain the names that clients connect to. Without a load balancer or monitoring, health and
             # metrics stay on the loopback interface.
@@ -1032,7 +1030,6 @@ Resources:
               SnapshotOption: !If [HasBucket, !Sub '--set ETCD_AWS_SNAPSHOT_LOCATION=s3://${SnapshotBucket}', '']
               RestoreOption: !If [HasRestore, !Sub ' --set ''ETCD_AWS_BOOTSTRAP_RESTORE_FROM=${RestoreFrom}''', '']
               LossOption: !If [AcceptsLoss, ' --set ETCD_AWS_BOOTSTRAP_ACCEPT_DATA_LOSS=true', '']
-              WaitOption: !If [Waits, ' --set ETCD_AWS_BOOTSTRAP_WAIT_IF_BACKUP_EXISTS=true', '']
               RecoveryOption: !If [Recovers, ' --set ETCD_AWS_RECOVERY_AUTOMATIC=on', '']
               ScrapeOption: !If [IsScraped, ' --set ETCD_AWS_MANAGEMENT_METRICS_ADDRESS=0.0.0.0:2382', '']
               SettingsOption: !If

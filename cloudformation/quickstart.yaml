@@ -93,9 +93,8 @@ Parameters:
     Default: ''
     AllowedValues: ['', 'no', 'yes']
     Description: >-
-      If `yes`, AWS refuses to delete the auto scaling group, and a group that is created again waits for a restore. Set it
-      in an update, because a failed creation could not be rolled back. If empty, the stack does not set the protection.
-      Turning it on or off replaces the instances one by one.
+      If `yes`, AWS refuses to delete the auto scaling group. Set it in an update, because a failed creation could not be
+      rolled back. If empty, the stack does not set the protection.
   WithProxy:
     Type: String
     Default: 'yes'

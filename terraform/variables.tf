@@ -13,7 +13,7 @@ variable "Settings" {
 }
 
 variable "DeletionProtection" {
-  description = "If `yes`, AWS refuses to delete the auto scaling group, and a group that is created again waits for a restore. Set it in an update, because a failed creation could not be rolled back. If empty, the stack does not set the protection. Turning it on or off replaces the instances one by one."
+  description = "If `yes`, AWS refuses to delete the auto scaling group. Set it in an update, because a failed creation could not be rolled back. If empty, the stack does not set the protection."
   type        = string
   default     = null
 }

@@ -67,12 +67,11 @@ class QuickstartTemplateTest(unittest.TestCase):
         self.assertNotIn("RECOVERY", self.members().user_data())
         self.assertIn(" --set ETCD_AWS_RECOVERY_AUTOMATIC=on\n", self.members(AutomaticRecovery="yes").user_data())
 
-    def test_theGroupIsProtectedAndWaitsForItsBackupOnlyOnRequest(self) -> None:
+    def test_theGroupIsProtectedOnlyOnRequestWhichChangesNothingOnTheNodes(self) -> None:
         for given, protection in (("", None), ("no", "none"), ("yes", "prevent-all-deletion")):
             members = self.members(DeletionProtection=given)
             self.assertEqual(protection, members.resources["Group"]["Properties"].get("DeletionProtection"))
-            self.assertEqual(given == "yes", " --set ETCD_AWS_BOOTSTRAP_WAIT_IF_BACKUP_EXISTS=true " in members.user_data())
-        self.assertNotIn("WAIT_IF", self.members(DeletionProtection="yes", Snapshots="no").user_data())
+            self.assertEqual(self.members().user_data(), members.user_data())
 
     def test_theShellPassesAnySettingsOnAsText(self) -> None:
         for text in ("ETCD_A=1 ETCD_B=2", """A='$(echo a)' B="`echo b` $HOME" ; exit 3 # ' * \\""", "'", "${AWS::Region}"):

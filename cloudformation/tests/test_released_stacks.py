@@ -236,6 +236,7 @@ class ReleasedStacksTest(unittest.TestCase):
         for release, module in itertools.product(RELEASES, (of_stack, of_resources)):
             offered, required = terraform_interface(ROOT / module)
             offered_before, required_before = terraform_interface(RELEASES[release] / module)
+            offered_before -= {'resource "terraform_data" "protected_at_last_bundle"'}  # It has nothing in AWS.
             if offered_before:
                 self.assertEqual(set(), without_forgotten(offered_before, ROOT / module) - offered, f"{module} of {release}")
                 self.assertEqual(set(), required - required_before, f"{module} of {release} does not require these")

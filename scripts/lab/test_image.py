@@ -154,8 +154,8 @@ class ImageTest(DirectoryTest):
         self.assertEqual(file_of_the_script("existing", aws), file.read_text())
 
     def test_thePageForEtcdAwsClusterNamesThePermissionsOfItsPolicy(self) -> None:
-        (statement,) = json.loads(self.docker(documented("iam-policy"), self.aws))["Statement"]
-        self.assertCountEqual(statement["Action"], re.findall(r"`(\w+:[A-Z]\w+)`", ANCESTOR_PAGE.read_text()))
+        statements = json.loads(self.docker(documented("iam-policy"), self.aws))["Statement"]
+        self.assertCountEqual([action for it in statements for action in it["Action"]], re.findall(r"`(\w+:[A-Z]\w+)`", ANCESTOR_PAGE.read_text()))
 
     def test_thereIsNoShellInIt(self) -> None:
         podman("run", "--rm", "--no-healthcheck", "--entrypoint", "/bin/sh", IMAGE, "-c", "true", code=127)

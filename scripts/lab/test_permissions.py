@@ -40,6 +40,7 @@ DENIED = {
 }
 GROUP = "etcd"
 AWS_FAILED = 5
+REFUSED = 7
 
 
 def policy(what: str, *more: str) -> dict[str, Any]:
@@ -152,7 +153,8 @@ class PermissionsTest(DirectoryTest):
             for action in sorted(actions_of(policy(what))):
                 with self.subTest(what, action=action):
                     self.enforce(without(policy(what), action))
-                    log = self.run_program("--once", "--timeout", "30s", ETCD_AWS_AWS_MAX_ATTEMPTS="2", code=AWS_FAILED, **settings)
+                    code = REFUSED if action == "autoscaling:CreateOrUpdateTags" else AWS_FAILED
+                    log = self.run_program("--once", "--timeout", "30s", ETCD_AWS_AWS_MAX_ATTEMPTS="2", code=code, **settings)
                     self.assertIn(action, log)
 
     def test_aProxyNeedsExactlyItsPolicy(self) -> None:

@@ -136,7 +136,7 @@ class MachinesTest(DirectoryTest):
         listed = members[0].run("bash", "-ec", runbooks.block("Examine a node", "etcdctl-env") + "etcdctl --command-timeout=30s --dial-timeout=10s member list")
         self.assertCountEqual([(member.instance, "false") for member in members], [(row.split(", ")[2], row.split(", ")[5]) for row in listed.splitlines()])
         wait_until(lambda: {account.aws.ask(f"lifecycle {member.instance}") for member in members} == {"InService"}, "the launch hooks are complete")
-        wait_until(lambda: account.aws.ask("tag etcd-aws:cluster-id"), "the tag names the cluster")
+        wait_until(lambda: account.aws.ask("tag etcd-aws:cluster-id").isalnum(), "the tag names the cluster")
 
     def assert_settings_are_unchanged_text(self, member: Machine) -> None:
         show = 'systemd-run -qP -p EnvironmentFile=/etc/etcd-aws/"$0".env printenv "$1"'

@@ -81,7 +81,8 @@ class ReleasedProtectionTest(DirectoryTest):
         begin_with("67242f7f", example, self.directory)
         self.assertIn("set earlier_backup", " ".join(example.shell("tofu plan -refresh=false", code=1).split()))
         take_upgrade_steps(example)
-        self.assertEqual([], [address for address, actions in example.planned().items() if address.startswith("module.etcd.") and "delete" in actions])
+        deleted = [address for address, actions in example.planned().items() if address.startswith("module.etcd.") and "delete" in actions]
+        self.assertEqual(["module.etcd.terraform_data.protected_at_last_bundle"], deleted)  # It has nothing in AWS.
         self.assertIn("deletion_protection refuses this plan", example.shell("tofu plan -refresh=false -var name=other", code=1))
 
 

@@ -122,6 +122,8 @@ ALL = [
     java("hand-work", "membership"),
     java("set-ups", "membership backup health", needs_root=True),
     java("etcd-settings", "membership health", needs_root=True),
+    java("unread-facts", "membership", needs_root=True),
+    java("founders", "membership"),
     java("etcd-options", "membership", needs_root=True),
     java("faults", "membership", needs_root=True),
     java("restore", "backup"),

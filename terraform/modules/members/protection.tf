@@ -1,4 +1,4 @@
-# What deletion_protection does: AWS refuses a deletion, the plan refuses a replacement, and a new group waits for a restore.
+# What deletion_protection does: AWS refuses a deletion, and the plan refuses a replacement.
 
 # This empty log group guards the cluster. Terraform must delete it before all that it depends on, and AWS refuses that.
 # prevent_destroy cannot take a variable, and has no effect once the module's block is removed or renamed.
@@ -68,18 +68,4 @@ resource "terraform_data" "baseline" {
       TEXT
     }
   }
-}
-
-# Other user data would replace all nodes just before a destroy. So the nodes keep waiting until a new bundle replaces them anyway.
-resource "terraform_data" "protected_at_last_bundle" {
-  input            = var.deletion_protection
-  triggers_replace = var.bundle.sha256
-
-  lifecycle {
-    ignore_changes = [input]
-  }
-}
-
-locals {
-  waits_if_backup_exists = var.deletion_protection || terraform_data.protected_at_last_bundle.input
 }

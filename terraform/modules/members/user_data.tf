@@ -40,7 +40,7 @@ locals {
       bundle     = var.bundle
       log_groups = own.log_groups
       script     = var.boot_script == null ? "" : base64encode(var.boot_script)
-      waits      = role == "member" && local.waits_if_backup_exists
+      waits      = role == "member"
       # Each value is in single quotes, so that the shell expands nothing in it.
       options = [
         for option in concat(local.shared_options, own.options) :

@@ -55,7 +55,7 @@ variable "cluster_size" {
 }
 
 variable "deletion_protection" {
-  description = "Whether AWS refuses to destroy the cluster, the plan refuses to replace it, and a group that is created again waits for a restore. Apply `false` before you destroy the cluster."
+  description = "Whether AWS refuses to destroy the cluster, and the plan refuses to replace it. Apply `false` before you destroy the cluster."
   type        = bool
   default     = true
   nullable    = false

@@ -2,6 +2,7 @@ package io.etcdaws.backup;
 
 import io.etcdaws.backup.rules.BackupOwnershipRules;
 import io.etcdaws.backup.snapshot.GroupBackupLocation;
+import io.etcdaws.backup.store.DirectoryStore;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.backup.store.SnapshotStoreFactory;
 import io.etcdaws.membership.observe.EarlierBackupSource;
@@ -11,6 +12,7 @@ import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.aws.LocalNode;
 import io.etcdaws.platform.config.Settings;
 import io.etcdaws.platform.files.FileErrors;
+import io.etcdaws.platform.files.MountCheck;
 import io.etcdaws.platform.os.Threads;
 import java.io.IOException;
 import java.time.Duration;
@@ -49,6 +51,9 @@ public record EarlierBackupSearch(Function<LocalNode, SnapshotStore> opener, Dur
 
     private EarlierBackup list(LocalNode self, ScalingGroup group) throws IOException {
         try (SnapshotStore store = opener.apply(self)) {
+            if (store instanceof DirectoryStore directory) {
+                MountCheck.requireMounted(directory.root());
+            }
             return new GroupBackupLocation(store, group.name())
                     .ownedBy(BackupOwnershipRules.of(group))
                     .snapshots()

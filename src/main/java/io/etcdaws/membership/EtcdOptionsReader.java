@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -33,10 +34,11 @@ record EtcdOptionsReader(PeersFileSettings peersFile, boolean uniqueToken, Suppl
                 EtcdOptions.of(command.arguments(), variables, unit.runsEtcdDirectly() && unit.hasAllVariables());
         Set<String> written = namesInPeersFile();
         written.removeIf(name -> unit.unset().contains(EtcdOption.variableOf(name)));
-        return read(
-                command,
-                unit.passesAllOn() ? options.with(new EtcdOptions.Proven(command.arguments(), certain)) : options,
-                written);
+        boolean wrongFormat = peersFile.format() != PeersFileFormat.DOCKER && unit.givesDockerTheFile(peersFile.path());
+        EtcdOptions.Proven proven = unit.passesAllOn()
+                ? new EtcdOptions.Proven(command.arguments(), certain, false)
+                : new EtcdOptions.Proven(List.of(), Set.of(), wrongFormat);
+        return read(command, options.with(proven), written);
     }
 
     /** Returns the options of a command that may differ from the next one, so that no default counts as known. */

@@ -1,18 +1,22 @@
 package io.etcdaws.membership;
 
+import io.etcdaws.membership.rules.settings.CheckedOption;
 import io.etcdaws.platform.config.ConfigurationException;
 import io.etcdaws.platform.config.EnvironmentFile;
-import io.etcdaws.platform.os.SystemdQuery;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -21,6 +25,8 @@ import java.util.stream.Stream;
  * @param words of its command, in which systemd has not replaced the variables yet
  * @param variables without those that a file may override which this user cannot read
  * @param hasAllVariables whether each file of variables was read
+ * @param getsMoreVariables whether a missing file of variables may be written just before etcd starts
+ * @param runsOnce whether etcd-aws runs in this unit before etcd, and so has its variables
  * @param unset the variables that systemd removes, whatever sets them
  * @param loadsPeersFile whether the peers file is one of its files of variables
  */
@@ -28,8 +34,17 @@ record EtcdUnit(
         List<String> words,
         Map<String, String> variables,
         boolean hasAllVariables,
+        boolean getsMoreVariables,
+        boolean runsOnce,
         List<String> unset,
         boolean loadsPeersFile) {
+    /** The properties of a unit that {@link #among} reads. */
+    static final String PROPERTIES = "ExecStart,ExecStartPre,Environment,EnvironmentFiles,UnsetEnvironment";
+
+    /** Stands for the text that a shell gets from a command. */
+    private static final String UNKNOWN = "\0";
+
+    private static final Pattern SUBSTITUTION = Pattern.compile("\\$\\((?:[^()]++|\\([^()]*+\\))*+\\)|`[^`]*+`");
     private static final Pattern COMMAND = Pattern.compile("argv\\[]=(.*?) ; ignore_errors=");
     private static final Pattern FILE = Pattern.compile("(.+) \\(ignore_errors=\\w+\\)");
     private static final Pattern ASSIGNMENT = Pattern.compile("\"((?:[^\"\\\\]++|\\\\.)*+)\"|(\\S+)");
@@ -37,23 +52,6 @@ record EtcdUnit(
     private static final Pattern SHELL_WITH_ETCD =
             Pattern.compile("\\S*/(ba|da)?sh -c \"?(GO\\w+=\\S* )*(exec )?(\\S*/)?etcd [^;&|<>]*");
     private static final Pattern REFERENCE = Pattern.compile("\\$\\{?(\\w+)}?");
-
-    /** Asks systemd for the unit of etcd that reads this peers file. Any other unit may run an etcd that etcd-aws does not manage. */
-    static Optional<EtcdUnit> reading(Path peersFile) {
-        return among(
-                SystemdQuery.outputOrEmpty(
-                        "systemctl",
-                        "show",
-                        "--property=ExecStart,Environment,EnvironmentFiles,UnsetEnvironment",
-                        "etcd.service",
-                        "etcd*.service"),
-                peersFile);
-    }
-
-    /** Returns the variables that systemd gives to all units, such as those of {@code DefaultEnvironment=}. */
-    static Map<String, String> defaultVariables() {
-        return environmentIn(SystemdQuery.outputOrEmpty("systemctl", "show-environment"));
-    }
 
     /** Reads the output of {@code systemctl show-environment}, which prints a value with special characters as {@code $'...'}. */
     static Map<String, String> environmentIn(String shown) {
@@ -82,10 +80,12 @@ record EtcdUnit(
         return control < 0 ? escape : Character.toString(7 + control);
     }
 
-    /** Reads the output of {@code systemctl show}, which has a paragraph for each unit. */
+    /** Reads the output of {@code systemctl show}, which has a paragraph for each unit. A unit without the peers file may run an etcd that etcd-aws does not manage. */
     static Optional<EtcdUnit> among(String shown, Path peersFile) {
         return Stream.of(shown.split("\n\n"))
-                .filter(unit -> Stream.of(unit.split("[\\s=\"']+")).anyMatch(word -> isSameFile(word, peersFile)))
+                .filter(unit -> Stream.of(
+                                unit.replaceAll("(?m)^ExecStartPre=.*", "").split("[\\s=\"']+"))
+                        .anyMatch(word -> isSameFile(word, peersFile)))
                 .map(unit -> parse(unit, peersFile))
                 .filter(unit -> unit.words.stream().noneMatch(word -> word.matches("gateway|(.*/)?etcd-aws(\\.jar)?")))
                 .findFirst();
@@ -94,26 +94,36 @@ record EtcdUnit(
     private static EtcdUnit parse(String unit, Path peersFile) {
         Map<String, String> variables = assignments(String.join(" ", valuesOf("Environment", unit)));
         boolean hasAll = true;
+        boolean getsMore = false;
         boolean loadsPeersFile = false;
+        List<String> preparations = valuesOf("ExecStartPre", unit);
+        boolean prepares = preparations.stream().anyMatch(it -> !it.contains("etcd-aws"));
         for (String line : valuesOf("EnvironmentFiles", unit)) {
             String file = FILE.matcher(line).replaceFirst("$1");
             loadsPeersFile |= isSameFile(file, peersFile);
             Optional<List<EnvironmentFile.Assignment>> read =
                     isSameFile(file, peersFile) ? Optional.of(List.of()) : read(file);
-            if (read.isEmpty()) {
-                variables.clear();
+            // Packages name optional files that never exist.
+            boolean isComing = !isSameFile(file, peersFile)
+                    && !new File(file).exists()
+                    && (prepares || file.matches("(/var)?/run/.*") || line.endsWith("=no)"));
+            if (read.isEmpty() || isComing) {
+                // An option that can cost data counts until it is known to be overridden.
+                variables.keySet().retainAll(Set.of(CheckedOption.FORCE_NEW_CLUSTER.variable()));
                 hasAll = false;
+                getsMore |= isComing && read.isPresent();
             }
             read.orElse(List.of()).forEach(it -> variables.put(it.name(), it.value()));
         }
         List<String> unset = wordsOf(String.join(" ", valuesOf("UnsetEnvironment", unit)));
         variables.entrySet().removeIf(it -> isUnset(it, unset));
-        String command = COMMAND.matcher(unit)
+        String command = COMMAND.matcher(String.join("\n", valuesOf("ExecStart", unit)))
                 .results()
                 .map(it -> it.group(1))
                 .findFirst()
                 .orElse("");
-        return new EtcdUnit(wordsOf(command), variables, hasAll, unset, loadsPeersFile);
+        boolean runsOnce = preparations.stream().anyMatch(it -> it.contains("etcd-aws") && it.contains("--once"));
+        return new EtcdUnit(wordsOf(command), variables, hasAll, getsMore, runsOnce, unset, loadsPeersFile);
     }
 
     private static boolean isUnset(Map.Entry<String, String> variable, List<String> unset) {
@@ -155,9 +165,41 @@ record EtcdUnit(
                         || SHELL_WITH_ETCD.matcher(String.join(" ", words)).matches());
     }
 
-    /** Returns the arguments with the values of these variables. A variable that is missing there is empty. */
+    /** Returns etcd's program as the command names it, also behind a shell. */
+    Optional<String> program() {
+        return words.stream()
+                .map(word -> word.replace("\"", ""))
+                .filter(word -> word.matches("(.*/)?etcd2?") && (runsEtcdDirectly() || passesAllOn()))
+                .findFirst();
+    }
+
+    /** Whether Docker reads etcd's initial cluster from the peers file. */
+    boolean givesDockerTheFile(Path peersFile) {
+        List<String> split = wordsOf(String.join(" ", words).replaceAll("[=\"']", " "));
+        return split.stream().anyMatch(word -> word.matches("(.*/)?docker"))
+                && split.stream().noneMatch(word -> word.matches("ETCD_INITIAL_CLUSTER|--?initial-cluster"))
+                && IntStream.range(1, split.size())
+                        .anyMatch(at -> split.get(at - 1).equals("--env-file") && isSameFile(split.get(at), peersFile));
+    }
+
+    /** Returns the arguments with the values of these variables. A variable that is missing there is empty, and so is a value that a shell computes. */
     List<String> arguments(Map<String, String> values) {
-        return words.stream().skip(1).flatMap(word -> expand(word, values)).toList();
+        List<String> known = runsEtcdDirectly()
+                ? words
+                : wordsOf(SUBSTITUTION.matcher(String.join(" ", words)).replaceAll(UNKNOWN));
+        List<String> arguments = new ArrayList<>();
+        for (String word :
+                known.stream().skip(1).flatMap(it -> expand(it, values)).toList()) {
+            int last = arguments.size() - 1;
+            if (!word.contains(UNKNOWN)) {
+                arguments.add(word);
+            } else if (word.matches("--?[a-z][a-z0-9-]*=.*")) {
+                arguments.add(word.substring(0, word.indexOf('=') + 1));
+            } else if (last >= 0 && arguments.get(last).matches("--?(?!force-new-cluster$)[a-z][a-z0-9-]*")) {
+                arguments.set(last, arguments.get(last) + "=");
+            }
+        }
+        return arguments;
     }
 
     /** systemd splits only a word such as {@code $FLAGS}. A shell splits all that has no quotes. */

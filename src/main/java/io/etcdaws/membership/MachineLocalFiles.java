@@ -2,16 +2,17 @@ package io.etcdaws.membership;
 
 import io.etcdaws.membership.peersfile.CustomNamePlacementFile;
 import io.etcdaws.membership.peersfile.EtcdStartLock;
-import io.etcdaws.membership.peersfile.ForcedStartFile;
 import io.etcdaws.membership.peersfile.PeersFile;
 import io.etcdaws.membership.peersfile.PeersFileParser;
 import io.etcdaws.membership.peersfile.RebuildHistory;
 import io.etcdaws.membership.peersfile.RestoreConfirmationFile;
+import io.etcdaws.membership.peersfile.StartNoteFile;
 import io.etcdaws.membership.round.ports.LocalFiles;
 import io.etcdaws.membership.rules.ConditionDetector;
 import io.etcdaws.model.CustomNamePlacements;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.DecisionPolicy;
+import io.etcdaws.model.EarlierStart;
 import io.etcdaws.model.StoppedEtcdExamination;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.check.Condition;
@@ -20,9 +21,11 @@ import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.InitialCluster;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.model.etcd.PeerUrl;
+import io.etcdaws.model.etcd.StartNote;
 import io.etcdaws.platform.config.Settings;
 import io.etcdaws.platform.datadir.DatabaseFile;
 import io.etcdaws.platform.datadir.EtcdData;
+import io.etcdaws.platform.datadir.UnusedDataDirectory;
 import io.etcdaws.platform.etcd.MemberSnapshot;
 import io.etcdaws.platform.etcd.credentials.CredentialFiles;
 import io.etcdaws.platform.etcd.credentials.Credentials;
@@ -35,6 +38,8 @@ import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -59,7 +64,7 @@ final class MachineLocalFiles implements LocalFiles {
     private final EtcdData data;
     private final EtcdStartLock lock;
     private final CustomNamePlacementFile placements;
-    private final ForcedStartFile forcedStart;
+
     private final ConfigFileSearch configFile;
     private final NextEtcdStartReader nextStart;
     private final CredentialFiles credentials;
@@ -79,7 +84,6 @@ final class MachineLocalFiles implements LocalFiles {
         this.lock = new EtcdStartLock(settings.local().peersFile().path());
         this.placements =
                 new CustomNamePlacementFile(settings.local().peersFile().path());
-        this.forcedStart = new ForcedStartFile(settings.local().peersFile().path());
         this.configFile =
                 new ConfigFileSearch(data, settings.local().peersFile().path());
         this.nextStart = new NextEtcdStartReader(settings);
@@ -119,26 +123,46 @@ final class MachineLocalFiles implements LocalFiles {
             warned = inspection.warning();
         }
         Optional<String> content = peersFile.content();
+        Optional<InitialCluster> stored = content.flatMap(PeersFileParser::parse);
+        Instant now = Threads.wallClock();
         return new Contents(
-                withPeerUrls(inspection.directory(), content),
+                withPeerUrls(inspection.directory(), stored),
                 content,
                 content.filter(text -> PeersFileParser.fits(text, peersFileSettings))
                         .isPresent(),
                 machine(),
-                lock.startedShortlyBefore(Threads.wallClock()),
-                etcdRuns,
+                new EarlierStart(
+                        stored,
+                        ownHostsIn(stored),
+                        lock.startedShortlyBefore(now),
+                        etcdRuns,
+                        fileOf(StartNote.Kind.FOUNDED).read().map(note -> foundingIn(note, now)),
+                        fileOf(StartNote.Kind.REFUSED).read()),
                 expiring,
-                nextStart.read().withNote(forcedStart.read()),
-                placements.read(),
-                ownHostsIn(content));
+                nextStart.read(fileOf(StartNote.Kind.FORCED).read()),
+                placements.read());
     }
 
-    private DataDirectory withPeerUrls(DataDirectory own, Optional<String> file) {
+    /** The detail is {@code SECONDS STAMP}. A time in the near future counts, too, because the clock may have been set in either direction. */
+    private EarlierStart.Founding foundingIn(StartNote note, Instant now) {
+        if (!note.detail().matches("\\d{1,12} \\S+")) {
+            return new EarlierStart.Founding(note, false, false);
+        }
+        String[] words = note.detail().split(" ", 2);
+        Duration age = Duration.between(Instant.ofEpochSecond(Long.parseLong(words[0])), now)
+                .abs();
+        return new EarlierStart.Founding(
+                note, new UnusedDataDirectory(data).isAsAt(words[1]), age.compareTo(EarlierStart.Founding.RECENT) < 0);
+    }
+
+    private StartNoteFile fileOf(StartNote.Kind kind) {
+        return new StartNoteFile(peersFileSettings.path(), kind);
+    }
+
+    private DataDirectory withPeerUrls(DataDirectory own, Optional<InitialCluster> file) {
         return own.identity().isEmpty()
                 ? own
-                : own.withPeerUrls(file.flatMap(PeersFileParser::parse)
-                        .map(InitialCluster::ownPeerUrls)
-                        .orElseGet(() -> peerUrlsInDatabase(own)));
+                : own.withPeerUrls(file.map(InitialCluster::ownPeerUrls).orElseGet(() -> peerUrlsInDatabase(own)));
     }
 
     private List<PeerUrl> peerUrlsInDatabase(DataDirectory own) {
@@ -152,8 +176,8 @@ final class MachineLocalFiles implements LocalFiles {
         }
     }
 
-    private static Set<HostAddress> ownHostsIn(Optional<String> peersFile) {
-        return peersFile.flatMap(PeersFileParser::parse).stream()
+    private static Set<HostAddress> ownHostsIn(Optional<InitialCluster> peersFile) {
+        return peersFile.stream()
                 .flatMap(cluster -> cluster.ownPeerUrls().stream())
                 .map(PeerUrl::host)
                 .filter(MachineLocalFiles::isOfThisMachine)
@@ -248,22 +272,28 @@ final class MachineLocalFiles implements LocalFiles {
     }
 
     @Override
-    public void noteForcedStart(ClusterId cluster) {
+    public void note(StartNote.Kind kind, ClusterId cluster, String detail) {
         try {
-            forcedStart.write(cluster);
+            fileOf(kind).write(cluster, detail);
         } catch (IOException e) {
             log.warn(
-                    "cannot note beside the peers file that etcd has --force-new-cluster, so only running voters keep it from starting: {}",
+                    "cannot write a note beside the peers file, so a later start of etcd is checked less: {}",
                     FileErrors.describe(e));
         }
     }
 
     @Override
-    public void forgetForcedStart() {
+    public void noteFounding(InstanceId instance, ClusterId cluster) {
+        String stamp = new UnusedDataDirectory(data).prepareFor(instance);
+        note(StartNote.Kind.FOUNDED, cluster, Threads.wallClock().getEpochSecond() + " " + stamp);
+    }
+
+    @Override
+    public void forget(StartNote.Kind kind) {
         try {
-            forcedStart.delete();
+            fileOf(kind).delete();
         } catch (IOException e) {
-            log.warn("cannot delete the outdated note about --force-new-cluster: {}", FileErrors.describe(e));
+            log.warn("cannot delete an outdated note beside the peers file: {}", FileErrors.describe(e));
         }
     }
 

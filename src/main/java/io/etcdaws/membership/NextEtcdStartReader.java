@@ -1,17 +1,21 @@
 package io.etcdaws.membership;
 
 import io.etcdaws.membership.peersfile.LastEtcdVariablesFile;
+import io.etcdaws.membership.rules.settings.ForcedStartRules;
 import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.etcd.EtcdOption;
 import io.etcdaws.model.etcd.EtcdOptions;
 import io.etcdaws.model.etcd.EtcdVersion;
 import io.etcdaws.model.etcd.NextEtcdStart;
+import io.etcdaws.model.etcd.NextEtcdStart.Reading;
+import io.etcdaws.model.etcd.StartNote;
 import io.etcdaws.platform.config.ReconcileSettings;
 import io.etcdaws.platform.config.Settings;
 import io.etcdaws.platform.datadir.DatabaseFile;
 import io.etcdaws.platform.datadir.EtcdData;
 import io.etcdaws.platform.etcd.options.EtcdCommand;
 import io.etcdaws.platform.os.ProgramLocator;
+import io.etcdaws.platform.os.SystemdQuery;
 import io.etcdaws.platform.os.Threads;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -32,6 +36,9 @@ final class NextEtcdStartReader {
     /** A unit changes rarely, and reading it starts a program. */
     private static final Duration KEPT_FOR = Duration.ofMinutes(1);
 
+    /** With a note about {@code --force-new-cluster}, no start is possible without the answer of systemd. */
+    private static final Duration WITH_NOTE = Duration.ofSeconds(30);
+
     /** The launcher lists there the variables that it has taken from the settings of etcd-aws. etcd does not get them. */
     private static final String FROM_SETTINGS = "JVM_FROM_SETTINGS";
 
@@ -48,38 +55,71 @@ final class NextEtcdStartReader {
                 new LastEtcdVariablesFile(settings.local().peersFile().path());
     }
 
-    synchronized NextEtcdStart read() {
+    synchronized NextEtcdStart read(Optional<StartNote> forced) {
         if (settings.policy().role() == DecisionPolicy.Role.PROXY) {
             return NextEtcdStart.UNKNOWN;
         }
-        if (last.isEmpty() || sinceRead.get().compareTo(KEPT_FOR) > 0) {
-            last = Optional.of(readNow());
+        boolean insists = forced.isPresent() && precedesEtcd();
+        if (last.isEmpty()
+                || sinceRead.get().compareTo(KEPT_FOR) > 0
+                || (insists && ForcedStartRules.mayBeUnread(last.get().withNote(forced)))) {
+            last = Optional.of(readNow(insists ? WITH_NOTE : SystemdQuery.LIMIT));
             sinceRead = Threads.stopwatch();
         }
-        return last.get();
+        return last.get().withNote(forced);
     }
 
-    private NextEtcdStart readNow() {
-        Optional<EtcdUnit> unit = EtcdUnit.reading(settings.local().peersFile().path());
-        EtcdOptions options = unit.map(this::ofUnit).orElseGet(this::withoutUnit);
-        Optional<EtcdOption> otherDirectory =
-                unit.filter(EtcdUnit::runsEtcdDirectly).flatMap(it -> findOtherDirectory(options));
-        return new NextEtcdStart(options, databaseBytes(), otherDirectory, Optional.empty());
+    private NextEtcdStart readNow(Duration limit) {
+        Path peersFile = settings.local().peersFile().path();
+        Optional<String> shown = SystemdQuery.runs()
+                ? SystemdQuery.answer(
+                        limit,
+                        "systemctl",
+                        "show",
+                        "--property=" + EtcdUnit.PROPERTIES,
+                        "etcd.service",
+                        "etcd*.service")
+                : Optional.empty();
+        Optional<EtcdUnit> unit = shown.flatMap(it -> EtcdUnit.among(it, peersFile));
+        Optional<String> defaults = unit.filter(EtcdUnit::hasAllVariables)
+                .flatMap(any -> SystemdQuery.answer(limit, "systemctl", "show-environment"));
+        EtcdOptions options = unit.map(it -> ofUnit(it, EtcdUnit.environmentIn(defaults.orElse(""))))
+                .orElseGet(this::withoutUnit);
+        Reading reading = unit.map(it -> readingOf(it, defaults.isPresent()))
+                .orElse(
+                        shown.isPresent()
+                                ? Reading.NO_UNIT
+                                : SystemdQuery.runs() ? Reading.NO_ANSWER : Reading.NO_SYSTEMD);
+        boolean lacksFile = !options.complete()
+                && options.file().filter(it -> !it.equals(peersFile.toString())).isPresent();
+        return new NextEtcdStart(
+                options,
+                lacksFile ? Reading.UNREAD_FILE : reading,
+                databaseBytes(),
+                unit.filter(EtcdUnit::runsEtcdDirectly).flatMap(it -> findOtherDirectory(options)),
+                Optional.empty(),
+                Optional.empty());
     }
 
-    private EtcdOptions ofUnit(EtcdUnit unit) {
-        Map<String, String> variables = unit.variablesOver(
-                unit.hasAllVariables() ? EtcdUnit.defaultVariables() : precedesEtcd() ? Map.of() : lastVariables());
+    /** Inside etcd's unit, one-shot mode has the variables of the files that it cannot read itself. */
+    private Reading readingOf(EtcdUnit unit, boolean hasDefaults) {
+        if (hasDefaults || (unit.runsOnce() && precedesEtcd() && !unit.getsMoreVariables())) {
+            return Reading.WHOLE_UNIT;
+        }
+        return unit.hasAllVariables() ? Reading.NO_ANSWER : Reading.UNREAD_FILE;
+    }
+
+    private EtcdOptions ofUnit(EtcdUnit unit, Map<String, String> defaults) {
+        Map<String, String> variables =
+                unit.variablesOver(unit.hasAllVariables() || precedesEtcd() ? defaults : lastVariables());
         // An operator may run one-shot mode with variables that the unit lacks.
         Set<String> certain = Set.copyOf((unit.hasAllVariables() ? variables : unit.variables()).keySet());
         if (precedesEtcd()) {
             variables.putAll(ownVariables());
             ofLastStart.write(unit.hasAllVariables() ? Map.of() : variables);
         }
-        Supplier<Optional<Path>> program = () -> unit.runsEtcdDirectly()
-                ? Optional.of(unit.words().get(0))
-                        .flatMap(it -> it.startsWith("/") ? Optional.of(Path.of(it)) : ProgramLocator.find(it))
-                : Optional.empty();
+        Supplier<Optional<Path>> program = () ->
+                unit.program().flatMap(it -> it.startsWith("/") ? Optional.of(Path.of(it)) : ProgramLocator.find(it));
         return readerFor(program).of(unit, variables, certain);
     }
 

@@ -71,7 +71,15 @@ public final class StoppedEtcdExaminer {
 
     /** Reads the data and the note of its highest log entry. The note is read each time, because an operator may delete it while the start waits. */
     private Optional<StoppedMemberData> readWithNote() {
-        return read().map(it -> it.data.with(entries.read(it.data.of())));
+        return read().map(it -> withNote(it.data));
+    }
+
+    private StoppedMemberData withNote(StoppedMemberData stopped) {
+        try {
+            return stopped.with(entries.read(stopped.of(), data.isNewerThanNote()));
+        } catch (IOException e) {
+            return stopped.with(entries.read(stopped.of(), true));
+        }
     }
 
     /** Adds an examination of the data to the observation of a member. A proxy has no data to examine. */
@@ -149,9 +157,9 @@ public final class StoppedEtcdExaminer {
                 StoppedMemberData stopped = now.get().data;
                 new LastEtcdStartFile(stopped.of().member().toString(), stopped.logged(), now.get().stamp, trial)
                         .write(peersFile);
+                entries.noteVolume(stopped.with(entries.read(stopped.of(), true)));
             } else if (data.inspect().directory().isEmpty()) {
-                // A cluster that forms again can have the same ids.
-                entries.delete();
+                entries.noteNextMember();
             }
         } catch (IOException e) {
             // etcd must start anyway. A rebuild would need to write here, too.

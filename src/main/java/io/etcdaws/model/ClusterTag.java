@@ -134,6 +134,17 @@ public record ClusterTag(
         return new ClusterTag(cluster.toString(), List.of(), false, Optional.empty());
     }
 
+    /**
+     * Returns the tag that announces a first cluster. Its id is computed from the founders, and is not the cluster's if etcd has its own cluster token.
+     */
+    public static ClusterTag ofFounders(ClusterId founders) {
+        return new ClusterTag(founders.toString(), List.of(), true, Optional.empty());
+    }
+
+    public boolean namesOnlyFounders() {
+        return forming && replaced.isEmpty() && restore.isEmpty();
+    }
+
     /** Reads the tag's value. Of one that is not {@link #isReadable readable}, no part is interpreted. */
     public static ClusterTag parse(String text) {
         ClusterTag tag = split(text.strip());

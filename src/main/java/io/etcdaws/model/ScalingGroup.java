@@ -21,6 +21,7 @@ import java.util.stream.Collectors;
  * An auto scaling group with all its instances, sorted by id.
  *
  * @param desiredCapacity in the group's own unit; see {@link #desiredInstances}
+ * @param writtenTag as the group has it; most rules use {@link #clusterTag}
  * @param weights how much each instance counts toward the desired capacity; 1 if it is missing
  * @param lastPause it may be over; see {@link Observation#pause}
  */
@@ -28,7 +29,7 @@ public record ScalingGroup(
         String name,
         int desiredCapacity,
         List<Instance> instances,
-        Optional<ClusterTag> clusterTag,
+        Optional<ClusterTag> writtenTag,
         Map<InstanceId, Integer> weights,
         Optional<OperatorPause> lastPause,
         BackupLocationsTag backups,
@@ -81,9 +82,14 @@ public record ScalingGroup(
                 Set.of());
     }
 
+    /** Returns the tag that names the group's cluster. The announcement of a first cluster names none, see {@link ClusterTag#ofFounders}. */
+    public Optional<ClusterTag> clusterTag() {
+        return writtenTag.filter(tag -> !tag.namesOnlyFounders());
+    }
+
     public ScalingGroup withInstances(List<Instance> others) {
         return new ScalingGroup(
-                name, desiredCapacity, others, clusterTag, weights, lastPause, backups, tagKeys, suspended);
+                name, desiredCapacity, others, writtenTag, weights, lastPause, backups, tagKeys, suspended);
     }
 
     ScalingGroup withTag(ClusterTag other) {

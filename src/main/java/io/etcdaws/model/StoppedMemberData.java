@@ -14,17 +14,25 @@ import java.util.Optional;
  */
 public record StoppedMemberData(
         Identity of, long logged, long applied, String clusterVersion, boolean mayLackMount, Optional<Noted> noted) {
-    /** An entry that the member has applied, and the file that says so. */
-    public record Noted(long entry, String file) {}
+    /**
+     * An entry that the member has applied, and the file that says so.
+     *
+     * @param doubt why the entry proves nothing: the data is not known to be on the noted volume, or the file cannot be read
+     */
+    public record Noted(long entry, Optional<String> doubt, String file) {}
 
     /** A power failure can leave that on a sound member, from etcd 3.6 on. A log that has lost acknowledged entries looks the same. */
     public boolean hasShortLog() {
         return applied > logged || rolledBackFrom().isPresent();
     }
 
-    /** The note, if log and database are both older than it. */
+    /**
+     * The note, if log and database are both older than it, or if it is in doubt. A volume from a snapshot has the note of that time, so only its id
+     * tells. The result has a doubt only if that is the only sign.
+     */
     public Optional<Noted> rolledBackFrom() {
-        return noted.filter(it -> it.entry > logged && applied <= logged);
+        return noted.filter(it -> applied <= logged && (it.entry > logged || it.doubt.isPresent()))
+                .map(it -> it.entry > logged ? new Noted(it.entry, Optional.empty(), it.file) : it);
     }
 
     public StoppedMemberData with(Optional<Noted> note) {

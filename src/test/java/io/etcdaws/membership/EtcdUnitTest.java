@@ -14,6 +14,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The texts have the form that systemd 252 prints. */
 class EtcdUnitTest {
@@ -102,5 +104,22 @@ class EtcdUnitTest {
         assertEquals(
                 Map.of("LANG", "C.UTF-8", "NO_PROXY", "*.internal, 10.0.0.0/16", "ODD", "it's\t\\\001"),
                 EtcdUnit.environmentIn(shown));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "/run/etcd-aws-test.env, /bin/etcd-aws --once, false",
+        "/etc/etcd-aws-test.env, /bin/write-variables, false",
+        "/etc/etcd-aws-test.env, /bin/etcd-aws --once, true"
+    })
+    void aMissingFileIsUnknownIfItMayStillBeWritten(Path file, String before, boolean known) {
+        String shown = "ExecStartPre={ argv[]=" + before + " ; ignore_errors=no }\n"
+                + shown("/usr/bin/etcd", "A=unit ETCD_FORCE_NEW_CLUSTER=true", file, peersFile());
+        EtcdUnit unit = EtcdUnit.among(shown, peersFile()).orElseThrow();
+
+        assertEquals(List.of("/usr/bin/etcd"), unit.words());
+        assertEquals(known, unit.hasAllVariables());
+        assertEquals(known, unit.variables().containsKey("A"));
+        assertTrue(unit.variables().containsKey("ETCD_FORCE_NEW_CLUSTER"));
     }
 }

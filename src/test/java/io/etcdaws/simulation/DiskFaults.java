@@ -81,11 +81,14 @@ public final class DiskFaults {
                 old.map(it -> it.self),
                 old.map(it -> it.last),
                 same.map(it -> it.last),
-                known != null
-                        && world.plan.examinesData()
-                        && same.filter(it -> it.self.equals(known.member) && it.lastIndex() < known.index)
-                                .isPresent()));
+                world.plan.examinesData()
+                        && ((machine.notedVolume != 0 && machine.notedVolume != machine.volume)
+                                || (known != null
+                                        && same.filter(it ->
+                                                        it.self.equals(known.member) && it.lastIndex() < known.index)
+                                                .isPresent()))));
         machine.data = next;
+        machine.directoryChanges++;
     }
 
     /** Follows which entries periodic mode could have noted, without a look at what it did note. */

@@ -199,7 +199,7 @@ final class Faults {
             case ASK_JUST_BEFORE_SNAPSHOT -> world.moments.askJustBeforeSnapshot();
             case LOSE_ALL -> machines.forEach(aws::terminate);
             case REPLACE_GROUP -> {
-                aws.tag = Optional.empty();
+                aws.removeTag();
                 aws.machines().forEach(aws::terminate);
             }
             case LOSE_MAJORITY -> {
@@ -230,8 +230,15 @@ final class Faults {
                 majorityWithout(machine, machines).forEach(other -> freeze(other, millis));
                 world.time.after(millis / 4, () -> RestoreRun.latest(world, machine));
             }
-            case ROLL_BACK_NEEDED_DISK, LOSE_LOG_END, LOG_WRITE_HANGS, BREAK_SETUP, MOVE_DATA_AWAY ->
-                new StartFaults(world).apply(step, machine);
+            case REMOVE_TAG -> aws.removeTag();
+            case REPLACE_BESIDE_REBOOT, WIPE_BESIDE_REBOOT, REBOOT_OTHERS, FAIL_LOCAL_READ ->
+                new StartFaults(world).applyToGroup(step, machine, machines);
+            case ROLL_BACK_NEEDED_DISK,
+                    ROLL_BACK_ONLY_VOLUME,
+                    LOSE_LOG_END,
+                    LOG_WRITE_HANGS,
+                    BREAK_SETUP,
+                    MOVE_DATA_AWAY -> new StartFaults(world).apply(step, machine);
             case DAMAGE, DIVERGE, SPOIL_DURING_REPLACEMENT, CORRUPT_ALARM ->
                 world.badData.apply(step, machine, machines.get((step.who() + 1) % machines.size()));
         }
@@ -250,7 +257,12 @@ final class Faults {
         machine.setAside.clear();
         machine.unfinished = Optional.empty();
         machine.peersFile = withPeersFile ? null : machine.peersFile;
-        machine.notedEntry = withPeersFile ? Map.of() : machine.notedEntry;
+        if (withPeersFile) {
+            machine.notedEntry = Map.of();
+            machine.notedVolume = 0;
+            machine.startNotes.clear();
+            machine.hasLostNotes = true;
+        }
         world.reboot(machine);
     }
 
@@ -465,6 +477,7 @@ final class Faults {
         for (SimulatedInstance machine : world.aws.machines()) {
             machine.fileUnwritable = false;
             machine.pausedUntil = 0;
+            machine.readFaults.clear();
             if (machine.etcd != null && machine.etcd.frozen) {
                 world.thaw(machine.etcd);
             }

@@ -98,10 +98,12 @@ public final class Mutant {
                         .then(Kind.TERMINATE, 1, 2_000, 4_000)
                         .then(Kind.TERMINATE, 1, 2_000, 4_000)
                         .with(Option.ONE_SHOT)
-                        .alsoWithout(Guard.GROUP_IS_STABLE);
+                        .alsoWithout(Guard.GROUP_IS_STABLE, Guard.ONLY_FOUNDERS_FORM);
             case GROUP_IS_COMPLETE, GROUP_IS_STABLE ->
                 afterLaunch(Kind.AWS_ANSWERS_IN_PART, 0, 0, 2_000, 35, 40)
-                        .alsoWithout(guard == Guard.GROUP_IS_STABLE ? Guard.GROUP_IS_COMPLETE : Guard.GROUP_IS_STABLE);
+                        .alsoWithout(
+                                guard == Guard.GROUP_IS_STABLE ? Guard.GROUP_IS_COMPLETE : Guard.GROUP_IS_STABLE,
+                                Guard.ONLY_FOUNDERS_FORM);
             case ADDRESSES_ARE_UNIQUE -> afterLaunch(Kind.AWS_MIXES_ADDRESSES, 0, 0, 2_000, 35, 40);
             case ONLY_UNRESPONSIVE_MEMBER_IS_REMOVED ->
                 then(Kind.DETACH, 1, 0, 3_000)
@@ -136,7 +138,11 @@ public final class Mutant {
                         .with(Option.HOOKS)
                         .lastingLong();
             case NO_FORMING_WHILE_INSTANCE_LEAVES ->
-                then(Kind.RETIRE, 0, 0, 1).etcdKeepsCrashing().nodes(1).with(Option.HOOKS, Option.ONE_SHOT);
+                then(Kind.RETIRE, 0, 0, 1)
+                        .etcdKeepsCrashing()
+                        .nodes(1)
+                        .with(Option.HOOKS, Option.ONE_SHOT)
+                        .alsoWithout(Guard.ONLY_FOUNDERS_FORM);
             case GROUP_LOSS_IS_CONFIRMED ->
                 then(Kind.SCALE_OUT, 0, 0, 1, 2)
                         .then(Kind.AWS_ANSWERS_IN_PART, 0, 2_000, 8_000, 30, 40)
@@ -182,6 +188,7 @@ public final class Mutant {
                 then(Kind.DAMAGE, 1, 0, 1).then(Kind.DAMAGE, 1, 60_000, 60_001).then(Kind.DAMAGE, 1, 120_000, 120_001);
             case DAMAGED_DATA_TAGS_THE_GROUP ->
                 then(Kind.DAMAGE, 0, 0, 5_000)
+                        .then(Kind.REMOVE_TAG, 0, 0, 1)
                         .then(Kind.SCALE_OUT, 0, 20_000, 25_000)
                         .nodes(1)
                         .with(Option.ONE_SHOT);
@@ -206,6 +213,20 @@ public final class Mutant {
                 then(Kind.DIVERGE_AFTER_COMPACT_ZERO, 1, 20_000, 25_000).caughtBy("ConvergesInTheEnd");
             case FORCED_START_EVICTS_NOBODY ->
                 then(Kind.FORGET_FORCE_NEW_CLUSTER, 1, 20_000, 25_000, 6).caughtBy("NoWriteIsLost");
+            case ONLY_FOUNDERS_FORM ->
+                then(Kind.REPLACE_BESIDE_REBOOT, 0, 20_000, 25_000, 100)
+                        .with(Option.ONE_SHOT)
+                        .lastingLong()
+                        .caughtBy("OneCluster");
+            case FOUNDERS_FORM_ONCE ->
+                then(Kind.WIPE_BESIDE_REBOOT, 0, 20_000, 25_000, 100)
+                        .with(Option.ONE_SHOT)
+                        .lastingLong()
+                        .caughtBy("NoWriteIsLost");
+            case FORCED_START_NEEDS_A_READING ->
+                then(Kind.FORGET_FORCE_NEW_CLUSTER, 1, 20_000, 21_000, 30)
+                        .then(Kind.FAIL_LOCAL_READ, 1, 45_000, 45_001, LocalReadFault.UNIT_FAILS.amount())
+                        .caughtBy("NoWriteIsLost");
             case FORCED_START_IS_REMEMBERED ->
                 then(Kind.FORGET_FORCE_NEW_CLUSTER, 1, 20_000, 21_000, 6)
                         .then(Kind.FREEZE_ETCD, 0, 45_000, 45_001, 20)
@@ -230,7 +251,13 @@ public final class Mutant {
             case QUOTA_FITS_THE_DATABASE ->
                 then(Kind.LAUNCH_WITH_SMALL_QUOTA, 1, 20_000, 25_000, 6).caughtBy("NoStartStopsWrites");
             case SECOND_CLUSTER_STAYS_DOWN ->
-                then(Kind.RESTORE_BY_HAND, 1, 20_000, 25_000).caughtBy("NoSecondClusterServes");
+                then(Kind.RESTORE_BY_HAND, 1, 20_000, 25_000)
+                        .alsoWithout(Guard.DISPUTED_DATA_STAYS_DOWN)
+                        .caughtBy("NoSecondClusterServes");
+            case DISPUTED_DATA_STAYS_DOWN ->
+                then(Kind.RESTORE_BY_HAND, 1, 20_000, 21_000)
+                        .then(Kind.REBOOT_OTHERS, 1, 35_000, 36_000, 30)
+                        .caughtBy("NoSecondClusterServes");
             case SECOND_CLUSTER_IS_STOPPED ->
                 then(Kind.IGNORE_PEERS_FILE, 1, 20_000, 25_000).caughtBy("NoSecondClusterServes");
             case PAUSE_KEEPS_MEMBERS -> pausedBefore(Kind.TERMINATE).caughtBy("PauseIsObeyed");

@@ -96,7 +96,7 @@ public record Plan(long seed, int nodes, Version version, Set<Option> options, L
         LONG_MAX_LOSS(0),
         /** EC2 does not say when an instance was terminated. */
         EC2_OMITS_TIMES(0),
-        /** {@code bootstrap.wait-if-backup-exists} is on. It is not drawn: see {@link NewGroupSimulationTest}. */
+        /** {@code bootstrap.wait-if-backup-exists} is on, as in the shipped shape. */
         WAIT_IF_BACKUP_EXISTS(0);
 
         private final int oneIn;
@@ -162,6 +162,7 @@ public record Plan(long seed, int nodes, Version version, Set<Option> options, L
         options.removeIf(option -> option.oneIn == 0 || random.nextInt(option.oneIn) != 0);
         if (shipped) {
             options.addAll(SHIPPED);
+            options.add(Option.WAIT_IF_BACKUP_EXISTS);
             options.removeAll(NOT_SHIPPED);
         }
         long quietAt = count == 0 ? EARLY : spread + AFTER;

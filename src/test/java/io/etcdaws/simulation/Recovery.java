@@ -137,7 +137,7 @@ public final class Recovery {
         }
         boolean down = world.leader().isEmpty();
         return Excuse.FOUNDERS_GONE
-                .when(down && initialClusterCannotForm())
+                .when(down && (initialClusterCannotForm() || announcedFounderIsGone()))
                 .or(() -> Excuse.MAJORITY_LOST.when(dataWereLost()))
                 .or(() -> Excuse.SHORT_LOG.when(down && quorumNeedsShortLog()))
                 .or(() -> Excuse.OUTSIDE_THE_GROUP.when(learnerServesOutside() || allOutside()))
@@ -179,12 +179,13 @@ public final class Recovery {
     }
 
     /**
-     * One-shot runs do not tag the group, so a cluster can stay hidden. The cause may be a partial AWS answer,
+     * In a group without any tag, a cluster can stay hidden from one-shot runs. The cause may be a partial AWS answer,
      * unreadable data, or an etcd start delayed by a full disk or a hung program.
      */
     public boolean hiddenFromOneShots() {
         return world.plan.has(Option.ONE_SHOT)
                 && world.aws.tag.isEmpty()
+                && world.aws.founders.isEmpty()
                 && (dataUnseen()
                         || world.plan.has(Kind.FULL_DISK, Kind.PAUSE, Kind.PAUSE_MACHINE)
                         || !world.calls.awsIsAccurate());
@@ -302,11 +303,19 @@ public final class Recovery {
                 .isPresent();
     }
 
+    /** Whether nothing shows that a founder has run before: the group has no tag, or the founder has lost its note, or cannot see its data. */
+    public boolean mayFormAgain() {
+        return world.aws.tag.isEmpty()
+                && (world.aws.founders.isEmpty()
+                        || !world.plan.dataSeen()
+                        || world.machines().stream().anyMatch(it -> it.hasLostNotes));
+    }
+
     /**
      * Without a tag, a node that has lost its disk may form the cluster again, with the same ids and none of the data.
      */
     private boolean hasBegunAgain(SimulatedInstance machine) {
-        return world.diskFaults.hasLost(machine) && world.aws.tag.isEmpty() && machine.hasData(it -> !it.decided());
+        return world.diskFaults.hasLost(machine) && mayFormAgain() && machine.hasData(it -> !it.decided());
     }
 
     /**
@@ -369,6 +378,11 @@ public final class Recovery {
                 .toList();
         return waiting.stream().map(disk -> disk.cluster).distinct().count() > 1
                 || !waiting.stream().allMatch(this::canStillForm);
+    }
+
+    /** The tag has only the id of the announced cluster, and no other instance may take a founder's place. */
+    private boolean announcedFounderIsGone() {
+        return !world.aws.group().expected().stream().map(Instance::id).toList().containsAll(world.aws.announcedTo);
     }
 
     private boolean canStillForm(DataDisk disk) {

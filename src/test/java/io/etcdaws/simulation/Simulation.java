@@ -444,6 +444,11 @@ public final class Simulation implements EtcdModel.Watcher {
     private void startProgram(SimulatedInstance machine, Mode mode) {
         Program program = new Program(this, machine, mode, seen -> {});
         machine.programs.add(program);
+        if (!program.alive()) {
+            // The disk alone has refused the start, before any time has passed.
+            stop(program);
+            return;
+        }
         if (machine.pausedUntil > time.now()) {
             program.pause(machine.pausedUntil - time.now());
         }

@@ -41,6 +41,14 @@ public record StartFaults(Simulation world) {
                         earlier -> shorten(process, Objects.requireNonNull(earlier.committed), true));
             case ROLL_BACK_NEEDED_DISK ->
                 loseWrites(process, true, millis, earlier -> world.diskFaults.rollBack(machine, earlier));
+            case ROLL_BACK_ONLY_VOLUME -> {
+                var noted = machine.notedEntry;
+                loseWrites(process, true, millis, earlier -> {
+                    machine.volume++;
+                    machine.notedEntry = noted;
+                    world.diskFaults.rollBack(machine, earlier);
+                });
+            }
             case LOG_WRITE_HANGS ->
                 world.etcd.liveLeader(process).ifPresent(leader -> hangLogWrite(process, leader, odd));
             case MOVE_DATA_AWAY -> moveDataAway(process, odd, millis);
@@ -50,6 +58,30 @@ public record StartFaults(Simulation world) {
                 stop(process);
             }
         }
+    }
+
+    void applyToGroup(Step step, SimulatedInstance machine, List<SimulatedInstance> machines) {
+        List<SimulatedInstance> others =
+                machines.stream().filter(it -> it != machine).toList();
+        long millis = step.amount() * 1000L;
+        switch (step.kind()) {
+            case FAIL_LOCAL_READ -> machine.readFaults.add(LocalReadFault.of(step.amount()));
+            case REBOOT_OTHERS -> others.forEach(other -> rebootSlowly(other, millis));
+            case REPLACE_BESIDE_REBOOT -> {
+                rebootSlowly(machine, millis);
+                others.forEach(world.aws::terminate);
+            }
+            default -> {
+                rebootSlowly(machine, millis);
+                others.forEach(world.diskFaults::lose);
+                others.forEach(world::reboot);
+            }
+        }
+    }
+
+    private void rebootSlowly(SimulatedInstance machine, long millis) {
+        disable(machine, millis);
+        world.reboot(machine);
     }
 
     void blockJoin(Step step) {

@@ -286,6 +286,18 @@ public record Step(long at, Kind kind, int who, int amount) {
         DISRUPT_ZONE,
         /** etcd restarts with {@code ETCD_FORCE_NEW_CLUSTER} in its unit. */
         FORGET_FORCE_NEW_CLUSTER,
+        /** EC2 terminates all other instances, while this machine takes that many seconds to start etcd after a reboot. */
+        REPLACE_BESIDE_REBOOT,
+        /** The same, but the other machines only lose their data directories. */
+        WIPE_BESIDE_REBOOT,
+        /** All other machines reboot, and take that many seconds to start etcd. */
+        REBOOT_OTHERS,
+        /** Like {@link #ROLL_BACK_NEEDED_DISK}, but the machine gets a new volume from a snapshot, with the program's notes of that time. */
+        ROLL_BACK_ONLY_VOLUME,
+        /** The group has no tag, as if an earlier release had formed its cluster. */
+        REMOVE_TAG,
+        /** The amount chooses a {@link LocalReadFault}, which lasts until all faults stop. */
+        FAIL_LOCAL_READ,
         /** The group grows by an instance whose etcd has a quota below the size of the database. */
         LAUNCH_WITH_SMALL_QUOTA,
         /** The group grows by an instance whose etcd calls its peers through an HTTP proxy that does not reach them. */

@@ -58,6 +58,10 @@ public final class DirectoryStore implements SnapshotStore {
         this.root = root.toAbsolutePath().normalize();
     }
 
+    public Path root() {
+        return root;
+    }
+
     @Override
     public List<String> list(String prefix) throws IOException {
         return list(prefix, (name, failure) -> {

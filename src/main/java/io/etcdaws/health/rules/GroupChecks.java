@@ -65,8 +65,12 @@ record GroupChecks(Observation seen, Facts facts, boolean isMember, boolean isPr
 
     List<HealthCheckResult> tag() {
         return List.of(
-                seen.tag().isPresent()
-                        ? passed(HealthCheckName.TAG, "the group's tag names its cluster")
+                seen.group().writtenTag().isPresent()
+                        ? passed(
+                                HealthCheckName.TAG,
+                                seen.tag().isPresent()
+                                        ? "the group's tag names its cluster"
+                                        : "the group's tag names the founders of its cluster")
                         : failed(
                                 HealthCheckName.TAG,
                                 "no tag of the group names its cluster, so a second one could form if all nodes are replaced at once",
@@ -125,7 +129,7 @@ record GroupChecks(Observation seen, Facts facts, boolean isMember, boolean isPr
         return Fix.of(
                 facts.periodic().runs()
                         ? "wait a round. Periodic mode writes the tag once the cluster has quorum, and reports if AWS refuses that"
-                        : "run etcd-aws in periodic mode, which writes the tag");
+                        : "run etcd-aws in periodic mode, or with --once while etcd runs. Both write the tag");
     }
 
     private HealthCheckResult missingHook(LifecycleTransition transition, String hook) {

@@ -27,6 +27,8 @@ sealed interface ActionOutcome {
         SKIPPED,
         /** AWS has answered a call to the group. */
         GROUP_CALLED,
+        /** AWS does not accept the tag, and the rules go on without it. */
+        TAG_REFUSED,
         /** The action has failed, and an early retry would not help. */
         POSTPONED,
         /** The peers file is in place, and etcd may still be starting. */

@@ -5,6 +5,7 @@ import io.etcdaws.membership.peersfile.PeersFileWriter;
 import io.etcdaws.membership.round.ActionOutcome.Ending;
 import io.etcdaws.membership.round.ports.Actuators;
 import io.etcdaws.membership.round.ports.ReconcilerPorts;
+import io.etcdaws.membership.rules.GroupTagRules;
 import io.etcdaws.membership.rules.StartWithOwnDataRules;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Decision.ChangeMembership;
@@ -26,7 +27,7 @@ import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.PromotionCheckResult;
-import io.etcdaws.model.aws.InstanceId;
+import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.EtcdEndpoint;
 import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.InitialCluster;
@@ -81,6 +82,10 @@ final class DecisionExecutor extends AbstractBehavior<DecisionExecutor.Command> 
 
     record Drained() {}
 
+    private record Tagged(Execute request, ActionOutcome outcome) implements Command {}
+
+    private record FoundingNoted(Execute request) implements Command {}
+
     private record Written(FileTask task, PeersFileWriter.Result result) implements Command {}
 
     private record CommandRan(Written cause, OnChangeCommand.Result result) implements Command {}
@@ -90,10 +95,6 @@ final class DecisionExecutor extends AbstractBehavior<DecisionExecutor.Command> 
             Decision decision, StartFacts facts, Supplier<MonotonicTime> clock, ActorRef<ActionOutcome> replyTo) {
         Optional<Observation> seen() {
             return facts.seen();
-        }
-
-        InstanceId instance() {
-            return facts.instance().orElseThrow();
         }
 
         boolean settled() {
@@ -115,8 +116,11 @@ final class DecisionExecutor extends AbstractBehavior<DecisionExecutor.Command> 
     /** Counts the runs of {@code peers-file.on-change} that have not ended. In periodic mode, they continue beside later decisions. */
     private int runningCommands;
 
-    /** Completes when the note about {@code --force-new-cluster} is on the disk. A refusal waits for the note, because a refusal ends one-shot mode. */
+    /** Completes when the notes about the last decision are on the disk. A refusal waits for them, because a refusal ends one-shot mode. */
     private CompletionStage<Void> noted = CompletableFuture.completedFuture(null);
+
+    /** One-shot mode tries only once to tag the group with a cluster that serves, because no start depends on that. */
+    private boolean triedToTag;
 
     private Optional<Drain> drain = Optional.empty();
 
@@ -158,7 +162,9 @@ final class DecisionExecutor extends AbstractBehavior<DecisionExecutor.Command> 
     public Receive<Command> createReceive() {
         return newReceiveBuilder()
                 .onMessage(Observed.class, this::onObserved)
-                .onMessage(Execute.class, execute -> execute.decision().accept(new Route(execute)))
+                .onMessage(Execute.class, this::onExecute)
+                .onMessage(Tagged.class, this::onTagged)
+                .onMessage(FoundingNoted.class, it -> route(it.request()))
                 .onMessage(ExecuteStart.class, this::onExecuteStart)
                 .onMessage(Written.class, this::onWritten)
                 .onMessage(CommandRan.class, this::onCommandRan)
@@ -169,15 +175,60 @@ final class DecisionExecutor extends AbstractBehavior<DecisionExecutor.Command> 
 
     private Behavior<Command> onExecuteStart(ExecuteStart request) {
         StartFacts facts = request.facts();
-        noted = data.noteForcedStart(facts);
+        noted = data.updateNotes(facts, request.decision());
         return placeFile(new FileTask(request.decision(), facts, ports::now, request.replyTo()));
     }
 
     private Behavior<Command> onObserved(Observed observed) {
         promotionChecker.tell(new PromotionDataChecker.Observed(observed.seen()));
         pauses.observed(observed.seen());
-        noted = data.updateForcedStartNote(observed.seen());
+
         return this;
+    }
+
+    // These methods write the notes and the tag that must precede a decision.
+
+    private Behavior<Command> onExecute(Execute request) {
+        noted = data.updateNotes(StartFacts.of(request.seen()), request.decision());
+        Optional<WriteTag> tag = tagRules(request)
+                .tagBefore(request.decision())
+                .filter(it -> it.tag().forming() || !triedToTag);
+        if (tag.isEmpty()) {
+            return noteFounding(request);
+        }
+        triedToTag |= !tag.get().tag().forming();
+        progress.doing("tagging the group");
+        var replyTo = getContext().messageAdapter(ActionOutcome.class, outcome -> new Tagged(request, outcome));
+        tagger.tell(new GroupTagger.Tag(tag.get(), request.seen(), replyTo));
+        return this;
+    }
+
+    private Behavior<Command> onTagged(Tagged tagged) {
+        Execute request = tagged.request();
+        boolean written = tagged.outcome() instanceof ActionOutcome.GoOn it && it.ending() == Ending.GROUP_CALLED;
+        return written || !GroupTagRules.founds(request.decision())
+                ? noteFounding(request)
+                : reply(request.replyTo(), tagged.outcome());
+    }
+
+    private Behavior<Command> noteFounding(Execute request) {
+        Optional<ClusterId> founded = tagRules(request).foundedBy(request.decision());
+        if (founded.isEmpty()) {
+            return route(request);
+        }
+        getContext()
+                .pipeToSelf(
+                        data.noteFounding(request.seen().self().id(), founded.get()),
+                        (done, failure) -> new FoundingNoted(request));
+        return this;
+    }
+
+    private GroupTagRules tagRules(Execute request) {
+        return new GroupTagRules(request.seen(), ports.policy());
+    }
+
+    private Behavior<Command> route(Execute request) {
+        return request.decision().accept(new Route(request));
     }
 
     // These methods put the peers file in place, and let etcd start.
@@ -195,6 +246,9 @@ final class DecisionExecutor extends AbstractBehavior<DecisionExecutor.Command> 
                 warnOfOtherPeerUrl(task, write.content());
             }
             return isTooLateToForm(task) ? observeAgain(task) : writeFile(task, write.content());
+        }
+        if (!(task.decision() instanceof KeepPeersFile)) {
+            throw new IllegalStateException("not a decision about the peers file: " + task.decision());
         }
         boolean differs = task.facts()
                 .earlier()
@@ -246,9 +300,7 @@ final class DecisionExecutor extends AbstractBehavior<DecisionExecutor.Command> 
         }
         return isTooLateToForm(task)
                 ? observeAgain(task)
-                : replyLater(
-                        task.replyTo(),
-                        data.allowStart(task.instance(), task.facts().nextStart(), result));
+                : replyLater(task.replyTo(), data.allowStart(task.facts(), result));
     }
 
     private ActionOutcome settle(FileTask task, String result) {
@@ -259,7 +311,7 @@ final class DecisionExecutor extends AbstractBehavior<DecisionExecutor.Command> 
                     ObservationText.duration(ports.settings().interval()));
         }
         if (task.seen().filter(StartWithOwnDataRules::isInUse).isPresent()) {
-            data.claim(task.instance());
+            data.acceptLater(task.facts());
         }
         boolean nothingLeft =
                 task.decision() instanceof Converged || ports.policy().role() == DecisionPolicy.Role.PROXY;

@@ -109,11 +109,13 @@ final class GroupTagger extends AbstractBehavior<GroupTagger.Command> {
 
     private ActionOutcome refused(Tag request, AwsCallException why) {
         if (request.seen().process().actions().tagRefusal().isEmpty()) {
-            String interval = ObservationText.duration(TagRefusal.UNTIL_NEXT_TRY);
-            log.warn("cannot tag the group with its cluster; trying again every {}: {}", interval, why.getMessage());
+            String again = ports.isPeriodic()
+                    ? "; trying again every " + ObservationText.duration(TagRefusal.UNTIL_NEXT_TRY)
+                    : "";
+            log.warn("cannot tag the group with its cluster{}: {}", again, why.getMessage());
         }
         subscriber.tell(new Answer(Optional.of(new TagRefusal(why.getMessage(), ports.now()))));
-        return ActionOutcome.goOn(Ending.GROUP_CALLED, "the group could not be tagged");
+        return ActionOutcome.goOn(Ending.TAG_REFUSED, "the group could not be tagged");
     }
 
     /** Returns the outcome of a tag that the next round tries again. A failed round would end one-shot mode, so that mode only pauses. */

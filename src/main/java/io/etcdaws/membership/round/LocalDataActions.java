@@ -3,19 +3,23 @@ package io.etcdaws.membership.round;
 import io.etcdaws.membership.round.ActionOutcome.Ending;
 import io.etcdaws.membership.round.ports.LocalFiles;
 import io.etcdaws.membership.round.ports.ReconcilerPorts;
+import io.etcdaws.membership.rules.SecondClusterRules;
+import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.settings.ForcedStartRules;
 import io.etcdaws.membership.rules.start.StartFacts;
 import io.etcdaws.model.CustomNamePlacements;
 import io.etcdaws.model.DecisionPolicy;
-import io.etcdaws.model.Observation;
 import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.aws.InstanceId;
-import io.etcdaws.model.etcd.NextEtcdStart;
+import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.etcd.StartNote;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.files.FileErrors;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.slf4j.Logger;
@@ -26,12 +30,12 @@ record LocalDataActions(ReconcilerPorts ports) {
     private static final Logger log = LoggerFactory.getLogger(LocalDataActions.class);
 
     /** Ends a one-shot run with this message. etcd may start even if the notes about its start cannot be written. */
-    CompletionStage<ActionOutcome> allowStart(InstanceId instance, NextEtcdStart start, String message) {
+    CompletionStage<ActionOutcome> allowStart(StartFacts facts, String message) {
         ActionOutcome done = new ActionOutcome.Last(new RunResult(ExitCode.DONE, message));
         return ports.onDisk(() -> {
-                    ports.files().claim(instance);
-                    if (ForcedStartRules.endsNote(start)) {
-                        ports.files().forgetForcedStart();
+                    accept(facts);
+                    if (ForcedStartRules.endsNote(facts.nextStart())) {
+                        ports.files().forget(StartNote.Kind.FORCED);
                     }
                     ports.files().allowStart();
                     return done;
@@ -39,9 +43,16 @@ record LocalDataActions(ReconcilerPorts ports) {
                 .exceptionally(failure -> done);
     }
 
-    /** Notes beside the data that this instance uses it, and does not wait for the write. */
-    void claim(InstanceId instance) {
-        ports.blocking().execute(() -> ports.files().claim(instance));
+    /** Notes that the data which etcd serves has passed the guards, and does not wait for the write. */
+    void acceptLater(StartFacts facts) {
+        ports.blocking().execute(() -> accept(facts));
+    }
+
+    private void accept(StartFacts facts) {
+        ports.files().claim(facts.instance().orElseThrow());
+        if (facts.earlier().refusal().isPresent()) {
+            ports.files().forget(StartNote.Kind.REFUSED);
+        }
     }
 
     /** Stores the placements if they have changed, and does not wait for the write. Only periodic mode on a member stores them. */
@@ -53,20 +64,26 @@ record LocalDataActions(ReconcilerPorts ports) {
         }
     }
 
-    /** Stores or deletes the note about {@code --force-new-cluster}, if an observation requires that. A plan changes nothing. */
-    CompletionStage<Void> updateForcedStartNote(Observation seen) {
-        if (ports.isPlan()) {
-            return CompletableFuture.completedFuture(null);
+    /** Stores and deletes the notes that these facts and this decision require. */
+    CompletionStage<Void> updateNotes(StartFacts facts, Decision decision) {
+        LocalFiles files = ports.files();
+        List<Runnable> writes = new ArrayList<>();
+        if (facts.seen().filter(ForcedStartRules::endsNote).isPresent()) {
+            writes.add(() -> files.forget(StartNote.Kind.FORCED));
+        } else {
+            ForcedStartRules.toNote(facts)
+                    .ifPresent(cluster -> writes.add(() ->
+                            files.note(StartNote.Kind.FORCED, cluster, ForcedStartRules.placeIn(facts.nextStart()))));
         }
-        return ForcedStartRules.endsNote(seen)
-                ? CompletableFuture.runAsync(ports.files()::forgetForcedStart, ports.blocking())
-                : noteForcedStart(StartFacts.of(seen));
+        SecondClusterRules.toNote(facts, decision)
+                .ifPresent(cluster -> writes.add(() -> files.note(StartNote.Kind.REFUSED, cluster, "")));
+        return writes.isEmpty()
+                ? CompletableFuture.completedFuture(null)
+                : CompletableFuture.runAsync(() -> writes.forEach(Runnable::run), ports.blocking());
     }
 
-    CompletionStage<Void> noteForcedStart(StartFacts facts) {
-        return ForcedStartRules.toNote(facts)
-                .map(id -> CompletableFuture.runAsync(() -> ports.files().noteForcedStart(id), ports.blocking()))
-                .orElseGet(() -> CompletableFuture.completedFuture(null));
+    CompletionStage<Void> noteFounding(InstanceId instance, ClusterId cluster) {
+        return CompletableFuture.runAsync(() -> ports.files().noteFounding(instance, cluster), ports.blocking());
     }
 
     CompletionStage<ActionOutcome> setAside() {

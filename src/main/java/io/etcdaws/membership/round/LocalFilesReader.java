@@ -52,7 +52,7 @@ record LocalFilesReader(ReconcilerPorts ports) {
         boolean gone = contents.dataDirectory().isEmpty();
         boolean wasDown = last.filter(this::showsEtcdDown).isPresent();
         if (ports.policy().role() == Role.PROXY
-                || !(differs || gone || wasDown || contents.etcdEndedEarly() || wouldStartWithShortLog())) {
+                || !(differs || gone || wasDown || contents.earlier().failed() || wouldStartWithShortLog())) {
             return contents;
         }
         if (!ports.isPeriodic() && !ports.isPlan()) {

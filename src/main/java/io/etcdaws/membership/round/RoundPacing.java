@@ -53,7 +53,7 @@ final class RoundPacing {
             case WAITING -> whileWaiting(settled, now);
             case CONFLICT -> settled ? refusals.next() : waiting.next();
             case REFUSED, NO_ROOM_FOR_LEARNER -> refusals.next();
-            case GROUP_CALLED -> settled ? regular() : waiting.next();
+            case GROUP_CALLED, TAG_REFUSED -> settled ? regular() : waiting.next();
             case POSTPONED, CONVERGED -> regular();
             case SETTLING -> settling();
             case FAILED -> jitter.apply(failures.next());

@@ -51,7 +51,7 @@ record StartDraft(
     }
 
     List<HostAddress> listedHosts() {
-        return files.storedCluster().map(InitialCluster::hosts).orElse(List.of());
+        return files.earlier().peersFile().map(InitialCluster::hosts).orElse(List.of());
     }
 
     StartFacts facts() {

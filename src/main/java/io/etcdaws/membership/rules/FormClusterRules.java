@@ -4,10 +4,8 @@ import io.etcdaws.membership.rules.advice.ClientPortFailures;
 import io.etcdaws.membership.rules.advice.MissingQuorumAdvice;
 import io.etcdaws.membership.rules.advice.NodeFaultAdvice;
 import io.etcdaws.membership.rules.decision.Decision;
-import io.etcdaws.membership.rules.decision.Decision.Refuse;
 import io.etcdaws.membership.rules.decision.Decision.Wait;
 import io.etcdaws.membership.rules.decision.Decision.WritePeersFile;
-import io.etcdaws.membership.rules.decision.Decision.WriteTag;
 import io.etcdaws.membership.rules.decision.DecisionReason;
 import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.membership.rules.initial.InitialClusterBuilder;
@@ -36,6 +34,7 @@ import io.etcdaws.model.aws.LocalNode;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.InitialCluster;
+import io.etcdaws.model.etcd.InitialCluster.Entry;
 import io.etcdaws.model.etcd.Member;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -63,25 +62,66 @@ public record FormClusterRules(Observation observation, DecisionPolicy policy) {
     static final Duration WITHOUT_THE_MISSING = Duration.ofMinutes(2);
 
     public static final String WAY_OUT_OF_FORMING =
-            "on each node whose etcd waits for that cluster, stop etcd, move its member directory away, and start it again";
+            "on each node whose etcd waits for that cluster, stop etcd, move its member directory away, and start it again. If the nodes then wait for a member, follow the advice in their logs";
 
     static Decision decide(Observation observation, DecisionPolicy policy) {
         FormClusterRules formClusterRules = new FormClusterRules(observation, policy);
-        return formClusterRules
+        Decision decision = formClusterRules
                 .startIfDataMayBeHidden()
                 .or(() -> JoinEligibilityRules.ofSelf(observation, RULE))
                 .or(formClusterRules::waitForEarlierCluster)
                 .or(formClusterRules::waitForConfirmedRestore)
                 .or(formClusterRules::waitForEarlierBackup)
                 .or(formClusterRules::waitForFirstRestore)
+                .or(formClusterRules::waitIfFoundedBefore)
                 .or(formClusterRules::adoptFormingCluster)
                 .or(formClusterRules::waitForUnknownPeers)
+                .or(formClusterRules::formAnnouncedCluster)
                 .or(formClusterRules::waitForLeavingInstances)
                 .or(formClusterRules::waitForCompleteGroup)
                 .or(formClusterRules::waitForAddresses)
                 .or(formClusterRules::waitForStableGroup)
-                .or(formClusterRules::tagReplacement)
-                .orElseGet(formClusterRules::form);
+                .orElseGet(() -> formClusterRules.form(InitialClusterBuilder.ofGroup(observation, policy)));
+        return formClusterRules.tags().requireAnnouncement(decision);
+    }
+
+    private GroupTagRules tags() {
+        return new GroupTagRules(observation, policy);
+    }
+
+    private Optional<FounderRules> founders() {
+        return tags().announced().map(tag -> new FounderRules(tag, observation, policy));
+    }
+
+    private Optional<Decision> waitIfFoundedBefore() {
+        return founders()
+                .filter(it -> it.mayHaveVoted() && !policy.bootstrap().overrulesTag())
+                .map(it ->
+                        awaitAnnounced(it, "this node has begun to form it before, and may have lost its data since"));
+    }
+
+    /** A founder need not wait for the group, because the tag has fixed the initial cluster. */
+    private Optional<Decision> formAnnouncedCluster() {
+        return founders()
+                .flatMap(it -> it.findFounders()
+                        .map(this::form)
+                        .or(() -> policy.bootstrap().overrulesTag()
+                                ? Optional.empty()
+                                : Optional.of(awaitAnnounced(
+                                        it, "this instance is not one of its founders, or some of them are gone"))));
+    }
+
+    private Decision awaitAnnounced(FounderRules founders, String obstacle) {
+        String cluster = founders.announced().cluster();
+        String why = "the group has begun to form cluster " + cluster + ", which may have data";
+        return mayHideData()
+                ? StartWithOwnDataRules.decide(
+                        why + ". Only that cluster can let etcd start without data", observation, policy)
+                : awaitMember(cluster, RULE.because(why + ", but none of its members answers", obstacle));
+    }
+
+    private boolean mayHideData() {
+        return observation.peersFilePresent() && observation.dataDirectory().isUnknown();
     }
 
     private Optional<Decision> adoptFormingCluster() {
@@ -102,7 +142,9 @@ public record FormClusterRules(Observation observation, DecisionPolicy policy) {
                     RULE.because("nodes are forming different clusters", evidence)));
         }
         List<Member> members = forming.get(0).members();
-        boolean listed = members.stream().anyMatch(member -> OwnMemberFinder.isAwaited(member, observation));
+        boolean listed = members.stream()
+                .anyMatch(member -> OwnMemberFinder.isAwaited(member, observation)
+                        && founders().stream().allMatch(it -> it.mayStartAs(member)));
         if (listed && !observation.group().isQuiet(observation.peers())) {
             // An instance that does not answer may have had a quorum with a vote of this node.
             return Optional.empty();
@@ -121,7 +163,9 @@ public record FormClusterRules(Observation observation, DecisionPolicy policy) {
         ClusterId cluster = forming.get(0).cluster();
         return Optional.of(InitialClusterBuilder.tokenOf(cluster, members, observation, policy)
                 .filter(token -> !OperatorClusterTokenRules.mayBe(token, policy))
-                .or(() -> OperatorClusterTokenRules.applies(policy, predecessor()) ? Optional.of("") : Optional.empty())
+                .or(() -> OperatorClusterTokenRules.applies(policy, tags().predecessor())
+                        ? Optional.of("")
+                        : Optional.empty())
                 .<Decision>map(token -> new WritePeersFile(
                         InitialClusterBuilder.toFormWith(members, token, observation),
                         RULE.because("other nodes are forming a cluster with this node", evidence)))
@@ -212,8 +256,8 @@ public record FormClusterRules(Observation observation, DecisionPolicy policy) {
      */
     private Optional<Decision> waitForFirstRestore() {
         if (policy.bootstrap().restoreFrom().isEmpty()
-                || predecessor().isPresent()
-                || overruledCluster().isPresent()) {
+                || tags().predecessor().isPresent()
+                || tags().overruledCluster().isPresent()) {
             return Optional.empty();
         }
         return policy.bootstrap()
@@ -232,53 +276,6 @@ public record FormClusterRules(Observation observation, DecisionPolicy policy) {
                 .filter(it -> !it.forming() && !policy.bootstrap().overrulesTag());
     }
 
-    /**
-     * Returns the tagged cluster if {@code --force-empty-cluster} names no cluster. That form of the flag applies to this node only, and leaves the
-     * tag as it is: the flag may have been forgotten in a unit, and must not make other nodes set their data aside.
-     */
-    private Optional<String> overruledCluster() {
-        return observation
-                .tag()
-                .filter(it -> !it.forming() && policy.bootstrap().overrulesTag())
-                .map(ClusterTag::cluster);
-    }
-
-    /** Returns the cluster that the new one replaces. */
-    private Optional<String> predecessor() {
-        Optional<ClusterTag> tag = observation.tag();
-        return policy.bootstrap()
-                .givenUp()
-                // A repeated flag changes nothing.
-                .filter(id -> tag.filter(it -> it.replaced().contains(id)).isEmpty())
-                .or(() -> tag.filter(ClusterTag::forming).flatMap(ClusterTag::predecessor));
-    }
-
-    /** Writes the tag before a replacement forms, so that old data never starts and no second replacement forms. */
-    private Optional<Decision> tagReplacement() {
-        Optional<String> old = predecessor();
-        if (old.isEmpty()) {
-            return Optional.empty();
-        }
-        ClusterId id = InitialClusterBuilder.idOf(InitialClusterBuilder.toForm(observation, policy, old));
-        Optional<ClusterTag> before = observation.tag();
-        if (before.filter(tag -> tag.names(id)).isPresent()) {
-            return Optional.empty();
-        }
-        ClusterTag tag = before.orElseGet(() -> ClusterTag.parse(old.get())).formingInstead(id, old.get());
-        if (!tag.isReadable()) {
-            return Optional.of(new Refuse(
-                    "give --force-empty-cluster the id of the lost cluster",
-                    RULE.because("no node could read a tag that names " + ObservationText.quoted(old.get()))));
-        }
-        DecisionReason reason = RULE.because(
-                "--force-empty-cluster gave up cluster " + old.get() + OperatorClusterTokenRules.remark(policy, old));
-        String byHand = ". Or set the group's tag (group.cluster-tag) to \"" + tag + "\"";
-        return Optional.of(observation
-                .tagRefusal()
-                .<Decision>map(why -> new Refuse(ObservationText.toAllowTag(why) + byHand, reason))
-                .orElseGet(() -> new WriteTag(tag, reason)));
-    }
-
     /** Starts etcd if the node may have data that is not visible. */
     private Optional<Decision> startIfDataMayBeHidden() {
         boolean hadCluster = bindingTag().isPresent()
@@ -286,9 +283,7 @@ public record FormClusterRules(Observation observation, DecisionPolicy policy) {
                 || observation.history().clusterSeen().isPresent();
         // No cluster forms while this instance is leaving, so its data must serve if there is any.
         boolean leaves = observation.waitsAt(LifecycleTransition.TERMINATING);
-        boolean mayHaveData =
-                observation.peersFilePresent() && observation.dataDirectory().isUnknown();
-        if (!mayHaveData || !(hadCluster || leaves)) {
+        if (!mayHideData() || !(hadCluster || leaves)) {
             return Optional.empty();
         }
         String why = hadCluster
@@ -379,7 +374,7 @@ public record FormClusterRules(Observation observation, DecisionPolicy policy) {
                 .filter(Instance::isLeaving)
                 .map(ObservationText::instance)
                 .toList();
-        if (leaving.isEmpty() || predecessor().isPresent()) {
+        if (leaving.isEmpty() || tags().predecessor().isPresent()) {
             return Optional.empty();
         }
         String why = "an instance that is leaving may have the data of a cluster that formed shortly before";
@@ -401,7 +396,7 @@ public record FormClusterRules(Observation observation, DecisionPolicy policy) {
         int present = observation.group().fillingCapacity().size();
         boolean mostForLong = 2 * present > desired
                 && observation.history().stability().lasting().compareTo(WITHOUT_THE_MISSING) >= 0;
-        boolean needsAll = overruledCluster().isPresent();
+        boolean needsAll = tags().overruledCluster().isPresent();
         if (present < desired && (needsAll || !mostForLong)) {
             String why = needsAll
                     ? "a new cluster needs all instances, because --force-empty-cluster names no cluster"
@@ -463,19 +458,19 @@ public record FormClusterRules(Observation observation, DecisionPolicy policy) {
                 RULE.because("all nodes must see the same group before they form a cluster")));
     }
 
-    private Decision form() {
+    private Decision form(List<Entry> founders) {
         List<String> evidence = observation.group().expected().stream()
                 .map(instance -> ObservationText.instance(instance) + " "
                         + observation.etcdOn(instance).map(PeerState::describe).orElse("was not probed"))
                 .toList();
-        Optional<String> old = predecessor().or(this::overruledCluster);
+        Optional<String> old = tags().predecessor().or(tags()::overruledCluster);
         String history =
                 old.map(id -> "--force-empty-cluster gave up cluster " + id).orElse("it has never had a cluster");
-        String why =
-                "no etcd runs in the group, and " + history + OperatorClusterTokenRules.remark(policy, predecessor());
-        InitialCluster file = InitialClusterBuilder.toForm(observation, policy, old);
+        String why = "no etcd runs in the group, and " + history
+                + OperatorClusterTokenRules.remark(policy, tags().predecessor());
+        InitialCluster file = InitialClusterBuilder.toForm(founders, observation, policy, old);
         return new WritePeersFile(
-                OperatorClusterTokenRules.applies(policy, predecessor()) ? file.withoutToken() : file,
+                OperatorClusterTokenRules.applies(policy, tags().predecessor()) ? file.withoutToken() : file,
                 RULE.because(why, evidence));
     }
 }

@@ -171,7 +171,9 @@ public final class RebuildMemberRules {
                 .dataDirectory()
                 .flaw()
                 .map(flaw -> flaw.kind() == Flaw.Kind.SHORT_LOG
-                        ? "the log on this node is short, but a quorum of other members has all entries"
+                        ? MissingQuorumAdvice.isAlone(observation)
+                                ? "the data may be from an earlier volume, but this is the only member"
+                                : "the log on this node is short, but a quorum of other members has all entries"
                         : "the data on this node is bad and cannot be rebuilt now, so etcd tries to run with it");
     }
 

@@ -14,8 +14,10 @@ import io.etcdaws.model.DataDirectory.Identity;
 import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.ObservationText;
+import io.etcdaws.model.ObservedFiles;
 import io.etcdaws.model.OwnMemberFinder;
 import io.etcdaws.model.PeerState;
+import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.check.Condition;
@@ -30,8 +32,10 @@ import java.util.stream.Stream;
  * Keeps an etcd down whose cluster is not the group's (rule {@code refuse-second-cluster} in docs/rules.md). Its data stays where it
  * is.
  *
- * <p>Limit: such a cluster can start while the node cannot read the group's tag, or most members are down, even if an earlier run
- * has refused its data. A short {@code --timeout} gives a slow AWS less time. While all members are down, new nodes can join that
+ * <p>Disputed data starts only on proof. Data is disputed if the tag names another cluster, if it has etcd's default ids in a group of several, or
+ * if an earlier run has refused it.
+ *
+ * <p>Limit: data that no run has refused yet can start while the node cannot read the group's tag. While all members are down, new nodes can join that
  * cluster. Periodic mode can stop only an etcd that uses the directory in {@code etcd.data-dir}.
  */
 public final class SecondClusterRules {
@@ -64,10 +68,13 @@ public final class SecondClusterRules {
         if (tag.filter(it -> !it.names(own.cluster())).isPresent()) {
             return Need.PEERS.unlessTried(facts, "the group's tag names another cluster than that of this data");
         }
+        if (tag.isEmpty() && wasRefused(facts.files())) {
+            return Need.PEERS.unlessTried(facts, "an earlier run has refused this data");
+        }
         if (BootstrapIdCalculator.areDefaults(facts.data())
-                && facts.group().filter(it -> it.instances().size() > 1).isPresent()) {
-            return Need.PEERS_IF_POSSIBLE.unlessTried(
-                    facts, "the data has etcd's default ids, which another instance may have, too");
+                && facts.group().filter(it -> sizeOf(it) > 1).isPresent()) {
+            return (tag.isPresent() ? Need.PEERS_IF_POSSIBLE : Need.PEERS)
+                    .unlessTried(facts, "the data has etcd's default ids, which another instance may have, too");
         }
         if (tag.isPresent() || !facts.earlier().listsOthers() || !BootstrapIdCalculator.isSoleFounder(own)) {
             return StartVerdict.ALLOWS;
@@ -75,6 +82,26 @@ public final class SecondClusterRules {
         // Only the tag shows that the data is not from a restore by hand. After a failed start, the round asks for it.
         Need need = facts.group().isPresent() || facts.earlier().failed() ? Need.PEERS_IF_POSSIBLE : Need.TAG_PATIENTLY;
         return need.unlessTried(facts, "the data may belong to another cluster than the group's");
+    }
+
+    /** Returns the cluster that a note must name after this decision, so that a later start does not depend on who answers. */
+    public static Optional<ClusterId> toNote(StartFacts facts, Decision decision) {
+        return facts.data()
+                .cluster()
+                .filter(any -> decision.reason().rule() == Rule.REFUSE_SECOND_CLUSTER && !wasRefused(facts.files()));
+    }
+
+    private static boolean wasRefused(ObservedFiles files) {
+        return files.earlier()
+                .refusal()
+                .filter(note -> note.mayConcern(files.dataDirectory().cluster()))
+                .isPresent();
+    }
+
+    static boolean isBesideGroupsCluster(Observation observation, DecisionPolicy policy) {
+        return of(observation, policy)
+                .flatMap(SecondClusterRules::besideGroupsCluster)
+                .isPresent();
     }
 
     static Optional<Decision> decide(Observation observation, DecisionPolicy policy) {
@@ -101,14 +128,14 @@ public final class SecondClusterRules {
      * data of a replaced cluster.
      */
     private static Optional<SecondClusterRules> of(Observation observation, DecisionPolicy policy) {
+        boolean overruled = policy.bootstrap().overrulesTag()
+                || observation.tag().stream().anyMatch(tag -> policy.givesUp(tag.cluster()));
         return observation
                 .dataDirectory()
                 .identity()
-                .filter(own -> !policy.bootstrap().overrulesTag()
-                        && observation.tag().stream()
-                                .noneMatch(tag -> tag.names(own.cluster())
-                                        || tag.replaces(own.cluster())
-                                        || policy.givesUp(tag.cluster())))
+                .filter(own -> observation.tag().stream()
+                        .noneMatch(tag -> tag.names(own.cluster()) || tag.replaces(own.cluster())))
+                .filter(own -> !overruled || BootstrapIdCalculator.areDefaults(observation.dataDirectory()))
                 .map(own -> new SecondClusterRules(own, observation));
     }
 
@@ -119,7 +146,45 @@ public final class SecondClusterRules {
                         Condition.Kind.SECOND_CLUSTER,
                         why + configFile.map(file -> ". " + file.finding()).orElse(""),
                         WAYS_OUT.after(
-                                configFile.map(file -> file.fix() + ". Then, ").orElse(""))));
+                                configFile.map(file -> file.fix() + ". Then, ").orElse(""))))
+                .or(this::disputedWithoutProof);
+    }
+
+    /** Returns a finding if the data is disputed, and nothing proves that it is the group's. That no other cluster answers proves nothing. */
+    private Optional<Condition> disputedWithoutProof() {
+        boolean servesWithoutIt = others().anyMatch(peer -> peer.cluster().equals(own.cluster())
+                && peer instanceof PeerState.Serving serving
+                && serving.apartFromAlarm().healthy());
+        if (etcdRuns()
+                || servesWithoutIt
+                || othersIn(own.cluster()) + 1 >= ClusterView.quorumOf(sizeOf(observation.group()))) {
+            return Optional.empty();
+        }
+        Fix toAccept = Fix.of(
+                "only if this node has the group's data, set the group's tag (group.cluster-tag) to " + own.cluster());
+        return findDispute()
+                .map(why -> new Condition(
+                        Condition.Kind.SECOND_CLUSTER,
+                        "the data on this node belongs to cluster " + own.cluster() + ", " + why,
+                        WAYS_OUT.then(toAccept)));
+    }
+
+    private Optional<String> findDispute() {
+        if (BootstrapIdCalculator.areDefaults(observation.dataDirectory())) {
+            return Optional.of(
+                    "which etcd forms without options, as when a package starts it. Each node with such data would serve a cluster of its own");
+        }
+        return observation
+                .tag()
+                .filter(tag -> tag.hasId() && !tag.forming())
+                .map(tag -> "but the group's tag names cluster " + tag.cluster() + ", whose members may only be down")
+                .or(() -> Optional.of("which an earlier run has refused as a second cluster")
+                        .filter(any -> wasRefused(observation.files())));
+    }
+
+    /** The first instance to boot may be the only one that AWS lists. */
+    private static int sizeOf(ScalingGroup group) {
+        return Math.max(group.instances().size(), group.desiredInstances());
     }
 
     /**

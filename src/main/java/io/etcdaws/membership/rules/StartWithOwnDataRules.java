@@ -146,7 +146,25 @@ public final class StartWithOwnDataRules {
                 .flatMap(member -> OwnMemberFinder.ownerOf(member, observation));
         return refuseCopiedData(data, self)
                 .or(() -> listedAs.flatMap(instance -> refuseCopiedData(data.writtenOn(instance), self)))
-                .or(() -> servesElsewhere(observation).map(address -> refuseWhileServing(address, observation)));
+                .or(() -> servesElsewhere(observation).map(address -> refuseWhileServing(address, observation)))
+                .or(() -> refuseUnseenCopy(observation));
+    }
+
+    /** Another instance's peers file shows that the disk is a copy. Only a data directory that is seen to be empty shows that its data was left out. */
+    private static Optional<Decision> refuseUnseenCopy(Observation observation) {
+        return observation
+                .files()
+                .earlier()
+                .peersFile()
+                .flatMap(file -> InstanceId.fromName(file.name()))
+                .filter(origin -> !observation.isSelf(origin)
+                        && observation.dataDirectory().isUnknown())
+                .map(origin -> new Refuse(
+                        "launch instances from an image without etcd's data and the peers file. To use this instance, move etcd's member directory"
+                                + " away, and delete the peers file. If the image has no data, you can also let etcd-aws read etcd.data-dir",
+                        Rule.REFUSE_COPIED_DATA.because("the peers file belongs to instance " + origin
+                                + ", so the image (AMI) of this instance was made from a member. etcd-aws cannot see whether the image has that"
+                                + " member's data, and two members with the same id would lose acknowledged writes")));
     }
 
     /**

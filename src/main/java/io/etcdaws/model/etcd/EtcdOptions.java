@@ -31,9 +31,10 @@ public record EtcdOptions(
      * What reaches etcd for certain, and beside the variables of the peers file. A script or a container may keep both for itself.
      *
      * @param variables their names, also of the empty ones
+     * @param wrongFormat whether Docker passes the peers file on although it has another format
      */
-    public record Proven(List<String> arguments, Set<String> variables) {
-        public static final Proven NOTHING = new Proven(List.of(), Set.of());
+    public record Proven(List<String> arguments, Set<String> variables, boolean wrongFormat) {
+        public static final Proven NOTHING = new Proven(List.of(), Set.of(), false);
 
         public Proven {
             arguments = List.copyOf(arguments);

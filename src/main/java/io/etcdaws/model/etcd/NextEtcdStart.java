@@ -12,29 +12,41 @@ import java.util.Optional;
  */
 public record NextEtcdStart(
         EtcdOptions options,
+        Reading reading,
         long databaseBytes,
         Optional<EtcdOption> otherDirectory,
         Optional<EtcdConfigFile> configFile,
-        Optional<ForcedStartNote> forcedStartNote) {
+        Optional<StartNote> forcedStartNote) {
     public static final NextEtcdStart UNKNOWN = of(EtcdOptions.UNKNOWN, 0);
 
-    public NextEtcdStart(
-            EtcdOptions options,
-            long databaseBytes,
-            Optional<EtcdOption> otherDirectory,
-            Optional<EtcdConfigFile> configFile) {
-        this(options, databaseBytes, otherDirectory, configFile, Optional.empty());
+    /** How far the places of etcd's options could be read. */
+    public enum Reading {
+        /** etcd's unit was read with all of its files. */
+        WHOLE_UNIT,
+        /** systemd has answered that no unit reads the peers file. */
+        NO_UNIT,
+        /** This process sees no systemd, as in a container. */
+        NO_SYSTEMD,
+        /** systemd has failed, or has not answered in time. */
+        NO_ANSWER,
+        /** A file with etcd's options cannot be read, or has yet to be written. */
+        UNREAD_FILE
     }
 
     public static NextEtcdStart of(EtcdOptions options, long databaseBytes) {
-        return new NextEtcdStart(options, databaseBytes, Optional.empty(), Optional.empty());
+        return new NextEtcdStart(
+                options, Reading.NO_SYSTEMD, databaseBytes, Optional.empty(), Optional.empty(), Optional.empty());
+    }
+
+    public NextEtcdStart with(Reading other) {
+        return new NextEtcdStart(options, other, databaseBytes, otherDirectory, configFile, forcedStartNote);
     }
 
     public NextEtcdStart with(Optional<EtcdConfigFile> found) {
-        return new NextEtcdStart(options, databaseBytes, otherDirectory, found, forcedStartNote);
+        return new NextEtcdStart(options, reading, databaseBytes, otherDirectory, found, forcedStartNote);
     }
 
-    public NextEtcdStart withNote(Optional<ForcedStartNote> note) {
-        return new NextEtcdStart(options, databaseBytes, otherDirectory, configFile, note);
+    public NextEtcdStart withNote(Optional<StartNote> note) {
+        return new NextEtcdStart(options, reading, databaseBytes, otherDirectory, configFile, note);
     }
 }

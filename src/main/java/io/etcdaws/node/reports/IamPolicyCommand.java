@@ -24,7 +24,7 @@ public final class IamPolicyCommand implements ReadOnlyCommand {
                     "--without",
                     "tag|hooks",
                     IamPolicyCommand::parseWithout,
-                    "tag: without the permission to tag the group; then set the tag yourself. hooks: for a group without lifecycle hooks.")
+                    "tag: without the permission to tag the group; a new cluster then needs --force-empty-cluster. hooks: for a group without lifecycle hooks.")
             .repeatable();
     private static final Option<String> REGION = Option.text(
                     "--region", "REGION", "The region in the ARNs (default: all).")
@@ -77,7 +77,7 @@ public final class IamPolicyCommand implements ReadOnlyCommand {
         return CommandUsage.of("iam-policy", "Print the IAM policy that a node needs for a task.")
                 .withDetails(
                         "member: for periodic mode, which reads the group, completes its lifecycle hooks and tags it.",
-                        "once: for one-shot mode, which reads the group.",
+                        "once: for one-shot mode, which reads the group and tags it.",
                         "proxy: for a machine that is not a member.",
                         "install: for etcd-aws setup --signal. Add s3:GetObject and your secrets yourself.",
                         "metrics: for etcd-aws setup --metrics.",
@@ -122,7 +122,7 @@ public final class IamPolicyCommand implements ReadOnlyCommand {
                 .toList();
         return switch (task) {
             case "member" -> permissions.member(!without.contains("hooks"), !without.contains("tag"));
-            case "once" -> permissions.once();
+            case "once" -> permissions.once(!without.contains("tag"));
             case "proxy" -> permissions.proxy();
             case "install" -> permissions.install();
             case "metrics" -> permissions.metrics();

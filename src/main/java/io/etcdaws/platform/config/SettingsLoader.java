@@ -112,7 +112,8 @@ record SettingsLoader(SettingsReader reader, NetworkSettings network) {
                         reader.text("etcd.cluster-token"),
                         reader.flag("peers-file.unique-token") || reader.flag("peers-file.extended"),
                         restoreFrom(),
-                        waitsIfBackupExists()),
+                        reader.flag("bootstrap.wait-if-backup-exists")
+                                && reader.optionalText("snapshot.location").isPresent()),
                 etcd.peerScheme(),
                 etcd.peerPort(),
                 overrides.periodicRules() ? Optional.of(periodic()) : Optional.empty());
@@ -264,15 +265,6 @@ record SettingsLoader(SettingsReader reader, NetworkSettings network) {
             throw reader.invalid(key, "empty unless snapshot.location is set, which records that it was used");
         }
         return url.map(it -> new DecisionPolicy.RestoreFrom(it.toString(), acceptsLoss));
-    }
-
-    private boolean waitsIfBackupExists() {
-        String key = "bootstrap.wait-if-backup-exists";
-        boolean waits = reader.flag(key);
-        if (waits && reader.optionalText("snapshot.location").isEmpty()) {
-            throw reader.invalid(key, "false unless snapshot.location is set");
-        }
-        return waits;
     }
 
     private URI location(String text) {

@@ -57,12 +57,19 @@ public final class DataFiles {
         }
     }
 
-    /** etcd creates a missing directory, on the disk of the directory above it. */
     private static FileStore diskOf(Path directory) throws IOException {
+        return Files.getFileStore(nearestTo(directory));
+    }
+
+    /** etcd creates a missing directory, on the disk of the directory above it. */
+    private static Path nearestTo(Path directory) {
         Path above = directory.toAbsolutePath().getParent();
-        return above != null && Files.notExists(directory, LinkOption.NOFOLLOW_LINKS)
-                ? diskOf(above)
-                : Files.getFileStore(directory);
+        return above != null && Files.notExists(directory, LinkOption.NOFOLLOW_LINKS) ? nearestTo(above) : directory;
+    }
+
+    /** Returns the id of the EBS volume with the write-ahead log, or empty if the machine does not tell it. */
+    public Optional<String> volume() {
+        return EbsVolumeFinder.of(nearestTo(log));
     }
 
     /** The index of the last entry in the write-ahead log. */

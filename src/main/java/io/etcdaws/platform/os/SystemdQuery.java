@@ -4,16 +4,17 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Optional;
 
 /** Runs {@code systemctl} or {@code journalctl} to read something. */
 public final class SystemdQuery {
-    private static final Duration LIMIT = Duration.ofSeconds(2);
+    public static final Duration LIMIT = Duration.ofSeconds(2);
 
     private SystemdQuery() {}
 
     /** Returns the output, which is empty if systemd does not run. Fails if systemd does not answer. */
     public static String output(String... command) throws IOException {
-        return Files.isDirectory(Path.of("/run/systemd/system"))
+        return runs()
                 ? ChildProcess.run(new ProcessBuilder(command), LIMIT, "Check systemd")
                         .output()
                 : "";
@@ -25,6 +26,21 @@ public final class SystemdQuery {
             return output(command);
         } catch (IOException e) {
             return "";
+        }
+    }
+
+    public static boolean runs() {
+        return Files.isDirectory(Path.of("/run/systemd/system"));
+    }
+
+    /** Returns the output, or empty unless the command has succeeded within the limit. */
+    public static Optional<String> answer(Duration limit, String... command) {
+        try {
+            return Optional.of(ChildProcess.run(new ProcessBuilder(command), limit, "Check systemd"))
+                    .filter(ended -> ended.exitCode() == 0)
+                    .map(ChildProcess.Ended::output);
+        } catch (IOException e) {
+            return Optional.empty();
         }
     }
 }

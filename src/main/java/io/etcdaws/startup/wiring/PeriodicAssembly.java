@@ -2,7 +2,6 @@ package io.etcdaws.startup.wiring;
 
 import io.etcdaws.backup.EarlierBackupSearch;
 import io.etcdaws.backup.drill.LocalRestoreDrill;
-import io.etcdaws.backup.jobs.EmptyClusterBackupWarning;
 import io.etcdaws.backup.jobs.LazySnapshotStore;
 import io.etcdaws.backup.recovery.PeriodicRestoreAccess;
 import io.etcdaws.backup.rules.BackupStatus;
@@ -206,10 +205,7 @@ final class PeriodicAssembly implements JobRegistry.Reports {
                 jobs.lastSnapshots(parts),
                 jobs::agreement,
                 new ActorAssembly.Listeners(
-                        EmptyClusterBackupWarning.besides(
-                                RoundListener.all(List.of(metrics, status, liveness, readiness, systemd, jobs, files)),
-                                settings,
-                                system),
+                        RoundListener.all(List.of(metrics, status, liveness, readiness, systemd, jobs, files)),
                         conditions,
                         metrics::awsCall,
                         this::credentialsRead));

@@ -1,7 +1,6 @@
 package io.etcdaws.startup.wiring;
 
 import io.etcdaws.backup.EarlierBackupSearch;
-import io.etcdaws.backup.jobs.EmptyClusterBackupWarning;
 import io.etcdaws.membership.ActorAssembly;
 import io.etcdaws.membership.round.Reconciler;
 import io.etcdaws.membership.round.RunResult;
@@ -43,16 +42,13 @@ public final class ReconcilerRunner {
     /** Runs one-shot mode, or makes a plan. Stops everything that it started before it returns. */
     public static RunResult runOnce(Settings settings) throws Exception {
         CompletableFuture<RunResult> result = new CompletableFuture<>();
-        Behavior<Reconciler.Command> reconciler = Behaviors.setup(context -> {
-            RoundListener rounds = EmptyClusterBackupWarning.besides(RoundListener.NONE, settings, context.getSystem());
-            return ActorAssembly.of(
-                            settings,
-                            system -> new HttpEtcdClient(system, settings.etcd(), Credentials.none()),
-                            rounds,
-                            new OpenConditions(),
-                            EarlierBackupSearch.of(settings, context.getSystem()))
-                    .reconciler(Optional.empty(), result);
-        });
+        Behavior<Reconciler.Command> reconciler = Behaviors.setup(context -> ActorAssembly.of(
+                        settings,
+                        system -> new HttpEtcdClient(system, settings.etcd(), Credentials.none()),
+                        RoundListener.NONE,
+                        new OpenConditions(),
+                        EarlierBackupSearch.of(settings, context.getSystem()))
+                .reconciler(Optional.empty(), result));
         return run(settings.start(reconciler), new Reconciler.Finish(), false, result);
     }
 

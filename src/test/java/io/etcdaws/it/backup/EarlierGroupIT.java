@@ -31,7 +31,9 @@ class EarlierGroupIT extends RecordingTest {
         JsonObject written = old.etcd().all();
         awaitSaved(old.files(), KeyClient.revisionIn(written));
         kill(old.program());
-        LabNode node = backedUp(loseAll(old.group())).with("ETCD_AWS_SNAPSHOT_INTERVAL", "12h");
+        LabNode node = backedUp(loseAll(old.group()))
+                .with("ETCD_AWS_SNAPSHOT_INTERVAL", "12h")
+                .with("ETCD_AWS_BOOTSTRAP_WAIT_IF_BACKUP_EXISTS", "false");
         old.group().cloud().tag("etcd-aws:cluster-id", "");
         node.machine().boot();
         node.machine().supervise();
@@ -81,7 +83,7 @@ class EarlierGroupIT extends RecordingTest {
     /** Its first node has formed a cluster with the same settings, and is gone. Two new nodes wait at the launch hook. */
     private LabGroup waitingGroup() {
         LabGroup group = groupOf(1);
-        LabNode old = waitingIfBackupExists(group.node(0));
+        LabNode old = backedUp(group.node(0));
         old.decideAndStartEtcd();
         LabGroup.awaitHealthy(List.of(old));
         etcdctl(old, "put k old");
@@ -91,20 +93,13 @@ class EarlierGroupIT extends RecordingTest {
         group.cloud().setHooks(true);
         group.cloud().setDesired(2);
         for (LabNode node : List.of(group.launch(), group.launch())) {
-            waitingIfBackupExists(node)
-                    .with("ETCD_AWS_RECONCILE_INTERVAL", "2s")
-                    .machine()
-                    .boot();
+            backedUp(node).with("ETCD_AWS_RECONCILE_INTERVAL", "2s").machine().boot();
             node.machine().supervise();
         }
         Awaitility.await("the heartbeats of the launch hooks")
                 .until(() -> group.aws().requests().getOrDefault("RecordLifecycleActionHeartbeat", 0L) >= 2);
         assertFalse(Files.exists(group.node(1).peersFile()));
         return group;
-    }
-
-    private LabNode waitingIfBackupExists(LabNode node) {
-        return backedUp(node).with("ETCD_AWS_BOOTSTRAP_WAIT_IF_BACKUP_EXISTS", "true");
     }
 
     private static void awaitInService(LabGroup group) {

@@ -151,7 +151,7 @@ class SnapshotFaultsIT extends WholeProgramTest {
     }
 
     @Test
-    void namesTheSnapshotsOfAnEarlierGroupBeforeAClusterFormsAndInDoctor(@TempDir Path location) throws IOException {
+    void doctorNamesTheSnapshotsOfAnEarlierGroupIfTheNodesDoNotWaitForThem(@TempDir Path location) throws IOException {
         LabGroup group = groupOf(1);
         LabNode node = group.node(0).with("ETCD_AWS_SNAPSHOT_LOCATION", "file://" + location);
         SnapshotId id = SnapshotId.parse("a1/2026-01-01T120000Z").orElseThrow();
@@ -160,14 +160,9 @@ class SnapshotFaultsIT extends WholeProgramTest {
         Files.writeString(description, new Snapshot(id, id.at(), 500, 0, "", "3.5.16", List.of()).toJson());
         Files.createFile(location.resolve(group.name() + "/" + id + ".db.gz"));
         String advice = "etcd-aws snapshot restore " + id + " --replace";
-        // No round waits for the warning, so it needs the time that the default gives it.
-        node.without("ETCD_AWS_BOOTSTRAP_STABLE_MARGIN");
-
-        String log = node.run("--once").stderr();
-        node.startEtcd();
+        node.with("ETCD_AWS_BOOTSTRAP_WAIT_IF_BACKUP_EXISTS", "false").decideAndStartEtcd();
         LabGroup.awaitHealthy(List.of(node));
 
-        assertTrue(log.contains("about to form an empty cluster") && log.contains(advice), log);
         Result doctor = node.run("doctor");
         assertTrue(doctor.stdout().contains(advice), doctor::toString);
     }

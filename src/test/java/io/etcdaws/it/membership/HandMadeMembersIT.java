@@ -64,12 +64,40 @@ class HandMadeMembersIT extends WholeProgramTest {
     }
 
     @Test
+    void theDataOfAPackageStartsInAGroupOfSeveralOnlyIfTheTagNamesIt() throws IOException {
+        LabGroup group = groupOf(2);
+        group.nodes().forEach(node -> startOnceAsAPackageDoes(node.knowingItsData()));
+        LabNode kept = group.node(0);
+        LabNode other = group.node(1);
+
+        group.nodes().forEach(node -> assertEnds(7, "as when a package starts it", node.run("--once")));
+
+        Files.move(
+                other.dataDirectory().resolve("member"), other.dataDirectory().resolve("moved"));
+        group.cloud().tag("etcd-aws:cluster-id", "cdf818194e3a8c32");
+        kept.decideAndStartEtcd();
+        LabGroup.awaitHealthy(List.of(kept));
+    }
+
+    @Test
+    void aClusterOfOneWithAPeerUrlOnLocalhostRestarts() {
+        LabNode node = groupOf(1).node(0).knowingItsData();
+        startOnceAsAPackageDoes(node);
+
+        node.decideAndStartEtcd();
+
+        LabGroup.awaitHealthy(List.of(node));
+        assertEquals("key\n" + node.id() + "\n", node.etcdctl("get", "key").succeeded());
+    }
+
+    @Test
     void twoClustersWithDefaultIdsAreSplitUntilTheFixIsFollowed() throws IOException {
         LabGroup group = groupOf(2);
         LabNode kept = group.node(0).knowingItsData();
         LabNode other = group.node(1).knowingItsData();
         group.nodes().forEach(this::startOnceAsAPackageDoes);
-        group.nodes().forEach(LabNode::onceSucceeds);
+        // Their units start etcd without one-shot mode.
+        group.nodes().forEach(node -> node.writePeersFile(LabGroup.newClusterFile(node, group.nodes())));
         group.nodes().forEach(LabNode::startEtcd);
         LabGroup.awaitHealthy(group.nodes());
 

@@ -72,12 +72,12 @@ class HandWorkIT extends WholeProgramTest {
     }
 
     @Test
-    void dataThatWasRestoredByHandStartsOnlyIfTheGroupsClusterIsDown() throws IOException {
+    void dataThatWasRefusedStaysDownWhileTheOthersOrAwsAreDown() throws IOException {
         LabGroup group = groupOf(3).serving();
         LabNode node = restoredByHandAndStartedOnce(group.node(2));
 
         assertEnds(7, "move etcd's member directory away", node.run("--once"));
-        group.cloud().tag("etcd-aws:cluster-id", LabGroup.clusterId(group.node(0)));
+        assertEquals(LabGroup.clusterId(group.node(0)), group.cloud().tags().get("etcd-aws:cluster-id"));
         assertEnds(7, "etcd-aws snapshot restore /var/tmp/second-cluster.db --replace", node.run("--once"));
 
         group.aws()
@@ -96,8 +96,21 @@ class HandWorkIT extends WholeProgramTest {
         group.aws().failApis(action -> EmulatedOutage.NONE);
 
         group.node(0).killEtcd();
-        node.onceSucceeds();
+        group.node(1).killEtcd();
+        assertEnds(7, "move etcd's member directory away", node.run("--once"));
+        group.aws().failApis(action -> EmulatedOutage.SERVER_ERROR);
+        assertEnds(5, "an earlier run has refused this data", node.run("--once"));
         assertEquals(0, node.dataSetAside());
+
+        group.aws().failApis(action -> EmulatedOutage.NONE);
+        Processes.Result refused = node.run("--once");
+        group.cloud()
+                .tag(
+                        "etcd-aws:cluster-id",
+                        refused.stderr().replaceFirst("(?s).*\\(group.cluster-tag\\) to (\\w+).*", "$1"));
+        node.decideAndStartEtcd();
+        LabGroup.awaitHealthy(List.of(node));
+        assertFalse(Files.exists(Path.of(node.peersFile() + ".refused")));
     }
 
     @Test
@@ -106,25 +119,38 @@ class HandWorkIT extends WholeProgramTest {
         LabNode node = restoredByHandAndStartedOnce(group.node(2));
 
         AtomicInteger calls = new AtomicInteger();
-        group.aws().failApis(action -> calls.incrementAndGet() == 1 ? EmulatedOutage.NO_ANSWER : EmulatedOutage.NONE);
-        assertEnds(7, "beside the group's cluster", node.run("--once"));
-
         group.aws().failApis(action -> EmulatedOutage.NO_ANSWER);
         assertEnds(0, "AWS has not described the group", node.run("--once", "--timeout", "15s"));
 
         // etcd has not come up since. AWS then sends the tag late, and EC2 hangs.
-        calls.set(0);
         group.aws()
                 .failApis(action -> calls.incrementAndGet() == 1 || action.equals("DescribeInstances")
                         ? EmulatedOutage.NO_ANSWER
                         : EmulatedOutage.NONE);
         var late = node.run("--once", "--timeout", "15s");
         assertEnds(5, "AWS did not answer all calls", late);
-        assertEnds(5, "before etcd starts: the last start of etcd may have failed", late);
+        assertEnds(5, "before etcd starts: the data may belong to another cluster", late);
 
         group.aws().failApis(action -> EmulatedOutage.SERVER_ERROR);
         node.with("ETCD_AWS_AWS_MAX_ATTEMPTS", "2");
         assertEnds(0, "AWS has not described the group", node.run("--once"));
+
+        calls.set(0);
+        group.aws().failApis(action -> calls.incrementAndGet() == 1 ? EmulatedOutage.NO_ANSWER : EmulatedOutage.NONE);
+        assertEnds(7, "beside the group's cluster", node.run("--once"));
+    }
+
+    @Test
+    void ownDataStartsWhileTheOthersAndAwsAreDown() {
+        LabGroup group = groupOf(3).serving();
+        group.nodes().forEach(node -> node.knowingItsData().onceSucceeds());
+        group.nodes().forEach(LabNode::killEtcd);
+
+        group.node(0).decideAndStartEtcd();
+        group.aws().failApis(action -> EmulatedOutage.SERVER_ERROR);
+        group.node(1).with("ETCD_AWS_AWS_MAX_ATTEMPTS", "2").decideAndStartEtcd();
+
+        LabGroup.awaitHealthy(group.nodes().subList(0, 2));
     }
 
     @ParameterizedTest

@@ -9,6 +9,7 @@ import io.etcdaws.ScriptedServer;
 import io.etcdaws.it.EtcdGateway;
 import io.etcdaws.it.LabGroup;
 import io.etcdaws.it.LabNode;
+import io.etcdaws.it.MachineView;
 import io.etcdaws.it.Processes;
 import io.etcdaws.it.Processes.Result;
 import io.etcdaws.it.Tools;
@@ -220,11 +221,17 @@ class HarmfulSettingsIT extends WholeProgramTest {
     }
 
     @Test
-    void anotherPeerUrlStopsANodeThatFormsAClusterButNoJoin() {
+    void anotherPeerUrlIsExplainedToANodeThatFormsAClusterAndStopsNoJoin() {
         String variable = "ETCD_INITIAL_ADVERTISE_PEER_URLS";
         LabGroup group = groupOf(1);
         LabNode first = group.node(0).knowingItsData();
-        assertAllRefuse("exits when it forms a cluster", first, variable, "http://" + first.address() + ":7001");
+        String cause = "exits when it forms a cluster";
+        assertEnds(
+                0,
+                cause,
+                first.with(variable, "http://" + first.address() + ":7001").run("--once"));
+        first.without(variable);
+        Stream.of("status", "doctor").forEach(command -> assertSays(cause, first.run(command)));
         first.decideAndStartEtcd();
         LabGroup.awaitHealthy(group.nodes());
         assertEquals("", assertDoesNotThrow(() -> Files.readString(Path.of(first.peersFile() + ".variables"))));
@@ -319,23 +326,17 @@ class HarmfulSettingsIT extends WholeProgramTest {
     }
 
     /** Runs a command on a machine whose systemd shows this command for etcd's unit. */
-    private Result runBesideUnit(LabNode node, String flags, String command) throws IOException {
-        Path programs = Files.createDirectories(directory.resolve("programs"));
-        Path systemctl = Files.writeString(programs.resolve("systemctl"), """
-                #!/bin/sh
-                case "$*" in
-                *ExecStart*) echo 'ExecStart={ argv[]=%s %s ; ignore_errors=no }'; echo 'EnvironmentFiles=%s (ignore_errors=yes)' ;;
-                esac
-                """.formatted(
-                        Tools.Etcd.CURRENT.binary("etcd"), flags, node.peersFile()));
-        assertTrue(systemctl.toFile().setExecutable(true));
-        String script = "mount -t tmpfs none /run; mkdir -p /run/systemd/system; PATH=$0:$PATH exec \"$@\" " + command;
-        return node.startThrough(List.of("unshare", "--mount", "sh", "-ec", script, programs.toString()))
-                .await(LabNode.LIMIT);
+    private static Result runBesideUnit(LabNode node, String flags, String command) {
+        return new MachineView(node)
+                .withUnit(
+                        0,
+                        MachineView.command(Tools.Etcd.CURRENT.binary("etcd") + " " + flags),
+                        MachineView.optionalFile(node.peersFile()))
+                .run(command);
     }
 
     @Test
-    void aFlagThatThePeersFileAlsoSetsIsNamedBeforeTheJoin() throws IOException {
+    void aFlagThatThePeersFileAlsoSetsIsNamedBeforeTheJoin() {
         LabGroup group = groupOf(1).serving();
         LabNode node = group.launch().knowingItsData();
         String cause = "both the flag --name and the variable ETCD_NAME";

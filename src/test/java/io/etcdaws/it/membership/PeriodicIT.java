@@ -316,6 +316,7 @@ class PeriodicIT extends SharedGroupTest {
                 .list((parent, name) -> name.contains("etcd-peers")
                         && !name.contains("witnesses")
                         && !name.contains(".start")
+                        && !name.contains(".founded")
                         && !name.contains(".entry"));
         assertEquals(Set.of("etcd-peers", "etcd-peers.lock", "etcd-peers.periodic"), Set.of(files));
         node.machine().periodic().enable();

@@ -156,12 +156,14 @@ class EtcdOptionsIT {
         }
         boolean refused = decision.reason().rule() == Rule.REFUSE_HARMFUL_SETTING;
         boolean harmsOthers = exits
-                ? moment != Moment.RESTART
+                ? moment == Moment.JOIN
                 : !Collections.disjoint(real, Set.of(Harm.EVICTS_MEMBERS, Harm.STOPS_WRITES));
         if (harmsOthers && !refused) {
             return Optional.of("the start is not refused, although etcd shows " + real + ": " + decision.summary());
         }
-        return refused && !harmsOthers && !exits ? Optional.of("a harmless start is refused") : Optional.empty();
+        return refused && !harmsOthers && !(exits && moment == Moment.RESTART)
+                ? Optional.of("a harmless start is refused")
+                : Optional.empty();
     }
 
     private static Optional<String> compareQuota(Outcome outcome, EtcdOptions options) {

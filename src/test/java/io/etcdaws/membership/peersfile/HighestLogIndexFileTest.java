@@ -38,7 +38,9 @@ class HighestLogIndexFileTest {
         file().note(OWN, 42);
 
         assertEquals("c1 ffffffffffffffff 42\n", Files.readString(path));
-        assertEquals(Optional.of(new StoppedMemberData.Noted(42, path.toString())), file().read(OWN));
+        assertEquals(
+                Optional.of(new StoppedMemberData.Noted(42, Optional.empty(), path.toString())),
+                file().read(OWN, false));
         assertEquals(Optional.of(OWN), file().member());
     }
 
@@ -53,7 +55,21 @@ class HighestLogIndexFileTest {
     void takesOnlyAWholeLineAboutThisMember(String text, boolean counts) throws IOException {
         Files.writeString(directory.resolve("etcd-peers.entry"), text);
 
-        assertEquals(counts, file().read(OWN).isPresent());
+        assertEquals(
+                counts, file().read(OWN, false).filter(it -> it.entry() == 42).isPresent());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "c1 ffffffffffffffff 42, ''",
+        "c1 ffffffffffffffff, the note of its last entry cannot be read",
+        "c1 ffffffffffffffff 42 vol-f, it is no longer on volume vol-f",
+        "0 0 0 vol-f, it is no longer on volume vol-f"
+    })
+    void aNoteThatCannotBeReadOrNamesAnotherVolumeProvesNothing(String text, String doubt) throws IOException {
+        Files.writeString(directory.resolve("etcd-peers.entry"), text);
+
+        assertEquals(doubt, file().read(OWN, true).orElseThrow().doubt().orElse(""));
     }
 
     @Test
@@ -62,6 +78,6 @@ class HighestLogIndexFileTest {
 
         new StoppedEtcdExaminer(data(), directory.resolve("etcd-peers"), Optional.empty()).recordStart();
 
-        assertEquals(Optional.empty(), file().read(OWN));
+        assertEquals(Optional.empty(), file().member());
     }
 }

@@ -4,6 +4,8 @@ import io.etcdaws.membership.peersfile.PeersFileParser;
 import io.etcdaws.membership.round.ports.LocalFiles;
 import io.etcdaws.model.CustomNamePlacements;
 import io.etcdaws.model.DataDirectory;
+import io.etcdaws.model.EarlierStart;
+import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.StoppedEtcdExamination;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.check.Condition;
@@ -11,6 +13,7 @@ import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.model.etcd.NextEtcdStart;
+import io.etcdaws.model.etcd.StartNote;
 import io.etcdaws.platform.config.Defaults;
 import io.etcdaws.platform.etcd.MemberSnapshot;
 import io.etcdaws.platform.etcd.options.PeersFileSettings;
@@ -30,6 +33,7 @@ final class FakeFiles implements LocalFiles {
     PeersFileSettings settings = Defaults.PEERS_FILE.build();
     Optional<InstanceId> machine = Optional.empty();
     NextEtcdStart nextStart = NextEtcdStart.UNKNOWN;
+    Optional<StartNote> refusal = Optional.empty();
     boolean etcdEndedEarly;
     boolean hasShortLog;
     Optional<Condition> expiring = Optional.empty();
@@ -70,8 +74,9 @@ final class FakeFiles implements LocalFiles {
         }
         boolean fits =
                 peersFile.filter(text -> PeersFileParser.fits(text, settings)).isPresent();
-        return new Contents(
-                data, peersFile, fits, machine, etcdEndedEarly, false, expiring, nextStart, placements, ownHosts);
+        EarlierStart earlier = new EarlierStart(
+                peersFile.flatMap(PeersFileParser::parse), ownHosts, etcdEndedEarly, false, Optional.empty(), refusal);
+        return new Contents(data, peersFile, fits, machine, earlier, expiring, nextStart, placements);
     }
 
     @Override
@@ -117,13 +122,18 @@ final class FakeFiles implements LocalFiles {
     }
 
     @Override
-    public void noteForcedStart(ClusterId cluster) {
-        done.add("forced start noted for " + cluster);
+    public void note(StartNote.Kind kind, ClusterId cluster, String detail) {
+        done.add(ObservationText.name(kind) + " start noted for " + cluster);
     }
 
     @Override
-    public void forgetForcedStart() {
-        done.add("forced start forgotten");
+    public void noteFounding(InstanceId instance, ClusterId cluster) {
+        done.add("founding noted");
+    }
+
+    @Override
+    public void forget(StartNote.Kind kind) {
+        done.add(ObservationText.name(kind) + " start forgotten");
     }
 
     @Override

@@ -13,6 +13,9 @@ import java.util.concurrent.CompletionStage;
 final class FakeGroupActions implements GroupActions {
     private final Calls<String, String> calls = new Calls<>();
 
+    /** For a test that is not about the tag. */
+    boolean acceptsTags;
+
     /**
      * Asserts the next call and returns its pending answer. Examples: {@code record cafe}, {@code complete LAUNCHING},
      * {@code hold ...}.
@@ -29,7 +32,7 @@ final class FakeGroupActions implements GroupActions {
 
     @Override
     public CompletionStage<String> record(LocalNode node, String group, String tag) {
-        return calls.ask("record " + tag);
+        return acceptsTags ? CompletableFuture.completedFuture("tagged") : calls.ask("record " + tag);
     }
 
     @Override

@@ -64,7 +64,7 @@ class GroupTaggerTest extends ActorFixture {
         tag(Mode.ONCE).completeExceptionally(AwsFailures.of(AwsCallException.Kind.DENIED, "not allowed"));
         var refusal = new ActionResults.TagRefusal("not allowed", clock.now());
         answers.expectMessage(new GroupTagger.Answer(Optional.of(refusal)));
-        expectOutcome(Ending.GROUP_CALLED);
+        expectOutcome(Ending.TAG_REFUSED);
     }
 
     @Test

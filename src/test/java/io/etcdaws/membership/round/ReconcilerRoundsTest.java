@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -32,6 +33,11 @@ class ReconcilerRoundsTest extends ReconcilerFixture {
 
     private static ChangeOutcome refused(boolean permanent) {
         return new ChangeOutcome.Refused("unhealthy cluster", permanent);
+    }
+
+    @BeforeEach
+    void acceptTags() {
+        groupActions.acceptsTags = true;
     }
 
     @Test

@@ -8,10 +8,16 @@ import io.etcdaws.platform.config.ReconcileSettings.Mode;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Tests that a crash anywhere in a run ends it with exit code 1 and the cause. */
 class ReconcilerSupervisorTest extends ReconcilerFixture {
+    @BeforeEach
+    void acceptTags() {
+        groupActions.acceptsTags = true;
+    }
+
     @Test
     void anUnforeseenFailureToReadFilesIsABug() {
         files.failure = Optional.of(new IllegalStateException("unforeseen"));

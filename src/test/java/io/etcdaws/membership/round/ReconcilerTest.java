@@ -19,11 +19,15 @@ import io.etcdaws.membership.rules.decision.Decision.ChangeMembership;
 import io.etcdaws.membership.rules.decision.Decision.Refuse;
 import io.etcdaws.membership.rules.decision.Decision.Wait;
 import io.etcdaws.membership.rules.decision.Decision.WritePeersFile;
+import io.etcdaws.membership.rules.initial.BootstrapIdCalculator;
+import io.etcdaws.membership.rules.initial.InitialClusterBuilder;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.MembershipChange.Add;
 import io.etcdaws.model.PeerState.NotServing;
 import io.etcdaws.model.PeerState.Rejected;
 import io.etcdaws.model.ScalingGroup;
+import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.etcd.InitialCluster;
 import io.etcdaws.model.etcd.InitialCluster.State;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.PeerUrl;
@@ -35,6 +39,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.apache.pekko.actor.typed.ActorRef;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -43,6 +48,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests whole runs and their outcomes. */
 class ReconcilerTest extends ReconcilerFixture {
+    @BeforeEach
+    void acceptTags() {
+        groupActions.acceptsTags = true;
+    }
+
     @Test
     void writesThePeersFileAndEndsOnceWhateverComesLater() {
         ScalingGroup group = asMember();
@@ -300,5 +310,26 @@ class ReconcilerTest extends ReconcilerFixture {
         writer.expectMessageClass(PeersFileWriter.CheckWritable.class).replyTo().tell(DISK_FULL);
         changer.expectNoMessage(Duration.ZERO);
         assertEnded(ExitCode.PEERS_FILE, "the disk is full");
+    }
+
+    @Test
+    void writesNoPeersFileForANewClusterUntilAwsHasAcceptedItsTag() {
+        groupActions.acceptsTags = false;
+        start(alone());
+        pass(STABLE_MARGIN);
+        scanned(ALONE);
+        ClusterId founders = InitialClusterBuilder.idOf(new InitialCluster(
+                State.NEW,
+                "i-0000000a",
+                List.of(new InitialCluster.Entry("i-0000000a", "http://10.0.0.1:2380")),
+                BootstrapIdCalculator.token("etcd-cluster", List.of("i-0000000a"), Optional.empty()),
+                false));
+        var tagged = groupActions.asked("record forming " + founders);
+        writer.expectNoMessage(Duration.ZERO);
+
+        tagged.complete("tagged");
+
+        expectWrite(State.NEW);
+        assertEquals(List.of("founding noted"), files.done);
     }
 }

@@ -16,6 +16,7 @@ import io.etcdaws.membership.peersfile.RestoreConfirmationFile;
 import io.etcdaws.membership.round.ports.LocalFiles;
 import io.etcdaws.model.CustomNamePlacements;
 import io.etcdaws.model.DataDirectory;
+import io.etcdaws.model.EarlierStart;
 import io.etcdaws.model.LastComparedVoters;
 import io.etcdaws.model.PeersFileState;
 import io.etcdaws.model.StoppedMemberData;
@@ -123,7 +124,9 @@ class ReleasedPeersFilesTest {
 
         assertEquals(
                 Optional.of(entry),
-                new HighestLogIndexFile(peersFile, data.files()).read(identity).map(StoppedMemberData.Noted::entry));
+                new HighestLogIndexFile(peersFile, data.files())
+                        .read(identity, false)
+                        .map(StoppedMemberData.Noted::entry));
         assertEquals(
                 ActivityLock.State.RELEASED,
                 ActivityLock.ofPeriodicMode(peersFile).state());
@@ -174,12 +177,16 @@ class ReleasedPeersFilesTest {
                 text,
                 fits,
                 Optional.empty(),
-                false,
-                false,
+                new EarlierStart(
+                        text.flatMap(PeersFileParser::parse),
+                        Set.of(),
+                        false,
+                        false,
+                        Optional.empty(),
+                        Optional.empty()),
                 Optional.empty(),
                 NextEtcdStart.UNKNOWN,
-                CustomNamePlacements.NONE,
-                Set.of());
+                CustomNamePlacements.NONE);
         assertEquals(PeersFileState.CURRENT, files.peersFileOf(node("i-00000001", network + "1")));
         assertEquals(PeersFileState.OUTDATED, files.peersFileOf(node("i-00000001", network + "9")));
         assertEquals(PeersFileState.MISSING, files.peersFileOf(node("i-00000002", network + "2")));

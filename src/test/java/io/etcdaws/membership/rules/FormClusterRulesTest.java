@@ -78,21 +78,6 @@ class FormClusterRulesTest {
         assertDecides("form-new-cluster", "wait until safe", "too few of its initial members", scene);
     }
 
-    @ParameterizedTest
-    @CsvSource(delimiter = '|', textBlock = """
-            # Old data must not start beside the new cluster, and the flag must not work a second time.
-            c1
-            # The group changed while c2 was forming. c2 may have served, so it is not given up. The next cluster is
-            # derived from c1 again; otherwise nodes would keep rewriting the tag.
-            forming c2 replaces c1
-            """)
-    void theTagNamesTheReplacementOfAGivenUpClusterBeforeItForms(String tag) {
-        Scene scene = Scene.of("a").tag(tag).set("force-empty-cluster", "c1");
-        scene.nodes("a not-serving", "b not-serving", "c not-serving");
-        assertDecides(
-                "form-new-cluster", "write tag forming f277d8757b7224cc replaces c1", "gave up cluster c1", scene);
-    }
-
     @Test
     void anEmptyBackupChangesNothing() {
         Scene scene = Scene.of("a").nodes("a not-serving").set("backup", "none");

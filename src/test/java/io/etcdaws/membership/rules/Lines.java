@@ -197,7 +197,7 @@ public final class Lines {
                         Optional.of(
                                 new FreeDiskSpace(words.contains("disk-full") ? 200_000_000 : Long.MAX_VALUE, true)),
                         words.contains("short_log") || words.contains("lost_entries"),
-                        Optional.of(new StoppedMemberData.Noted(42, "/etc/etcd-peers.entry"))
+                        Optional.of(new StoppedMemberData.Noted(42, Optional.empty(), "/etc/etcd-peers.entry"))
                                 .filter(any -> words.contains("rolled-back")),
                         words.contains("other-version")
                                 ? Optional.of(new TrialStartResult(TrialStartResult.Outcome.FAILS, "3.3.27", "panic"))

@@ -138,7 +138,7 @@ class RebuildMemberRulesTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            not-serving           | tag               | c2
+            not-serving           | tag               | c1
             not-serving           | tag-refused       | 5s
             not-serving           | force-empty-cluster | c1
             forming               | mode              | once

@@ -20,11 +20,14 @@ class SecondClusterRulesTest {
         "c1, a leader, b voter, REFUSE_SECOND_CLUSTER",
         "production, a leader, b voter, REFUSE_SECOND_CLUSTER",
         "c1, a voter holds-data, b voter holds-data, REFUSE_SECOND_CLUSTER",
-        "c1, a voter holds-data, b voter not-serving, START_WITH_OWN_DATA",
+        "c1, a voter holds-data, b voter not-serving, REFUSE_SECOND_CLUSTER",
+        "c9, a voter silent, b voter not-serving, START_WITH_OWN_DATA",
+        "forming f0, a voter silent, b voter not-serving, START_WITH_OWN_DATA",
+        "c1, a voter holds-data cluster c9, b voter not-serving, START_WITH_OWN_DATA",
         "c9, a leader, b voter, START_WITH_OWN_DATA",
-        "c7, a leader, b voter, START_WITH_OWN_DATA"
+        "c7, a leader, b voter, REFUSE_SECOND_CLUSTER"
     })
-    void otherDataStaysDownWhileAQuorumOfTheGroupsClusterRuns(String tag, String a, String b, Rule rule) {
+    void otherDataStartsOnlyIfTheTagOrMostInstancesHaveItsCluster(String tag, String a, String b, Rule rule) {
         assertEquals(
                 rule,
                 decide(Scene.of("c").tag(tag).nodes(a, b, "c voter not-serving").data("member 3 of c9"))

@@ -28,7 +28,8 @@ class IamPolicyCommandTest {
         "--without tag, SeeTheGroup SeeTheHooks CompleteHooks",
         "--without hooks member --output json, SeeTheGroup TagTheGroup",
         "--without hooks --without tag, SeeTheGroup",
-        "once, SeeTheGroup",
+        "once, SeeTheGroup TagTheGroup",
+        "once --without tag, SeeTheGroup",
         "metrics, SendMetrics",
         "--group plan audit, SendAuditLines SendFailuresAndCopies",
         "snapshots --bucket b --kms-key arn:aws:kms:us-east-1:123456789012:key/c, ListSnapshots KeepSnapshots EncryptSnapshots DecryptSnapshots"

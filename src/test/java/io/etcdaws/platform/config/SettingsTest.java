@@ -163,7 +163,7 @@ final class SettingsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"RESTORE_FROM, s3://old/etcd", "WAIT_IF_BACKUP_EXISTS, true"})
+    @CsvSource("RESTORE_FROM, s3://old/etcd")
     void aNewGroupCanOnlyKnowItsPastWithAStore(String name, String value) {
         String message = String.valueOf(assertThrows(
                         ConfigurationException.class, () -> load(Map.of("ETCD_AWS_BOOTSTRAP_" + name, value)))

@@ -86,6 +86,8 @@ public final class ControlledAws extends EmulatedAws {
             case THROTTLED -> completedFuture(refuse(query, throttled));
             case SERVER_ERROR ->
                 completedFuture(refuse(query, new AwsErrorException(500, "InternalFailure", "Internal failure")));
+            case DENIED ->
+                completedFuture(refuse(query, new AwsErrorException(403, "AccessDenied", "Not authorized.")));
             case RESOURCE_IN_USE ->
                 completedFuture(refuse(query, new AwsErrorException("ResourceInUse", "The resource is in use.")));
             case NO_ANSWER -> new CompletableFuture<>();
@@ -101,7 +103,7 @@ public final class ControlledAws extends EmulatedAws {
         return switch (metadataOutage.apply(instance.id())) {
             case NONE -> super.answer(instance, request);
             case THROTTLED -> completedFuture(plain(429, "429 - Too Many Requests"));
-            case SERVER_ERROR, RESOURCE_IN_USE -> completedFuture(plain(500, "500 - Internal Server Error"));
+            case SERVER_ERROR, RESOURCE_IN_USE, DENIED -> completedFuture(plain(500, "500 - Internal Server Error"));
             case NO_ANSWER -> new CompletableFuture<>();
             case GARBAGE -> completedFuture(plain(200, "{"));
             case EMPTY -> completedFuture(plain(200, ""));

@@ -7,6 +7,8 @@ public enum EmulatedOutage {
     SERVER_ERROR,
     /** Another change of the group is under way. */
     RESOURCE_IN_USE,
+    /** The role lacks the permission. */
+    DENIED,
     NO_ANSWER,
     /** Reports success, but the answer is cut off. */
     GARBAGE,

@@ -65,6 +65,12 @@ public final class AwsModel {
 
     public Optional<ClusterTag> tag = Optional.empty();
 
+    /** The group's tag while it announces a first cluster. {@link #tag} is empty then. */
+    public Optional<ClusterTag> founders = Optional.empty();
+
+    /** The instances that the group had when its tag announced a cluster. Empty once the tag says that it serves. */
+    public List<InstanceId> announcedTo = List.of();
+
     /** No new instance has booted before this time, in milliseconds. */
     public long bootsFrom;
 
@@ -177,8 +183,22 @@ public final class AwsModel {
         changed();
     }
 
+    public void removeTag() {
+        tag = Optional.empty();
+        founders = Optional.empty();
+        announcedTo = List.of();
+    }
+
     public void tag(String cluster) {
-        tag = Optional.of(ClusterTag.parse(cluster));
+        ClusterTag written = ClusterTag.parse(cluster);
+        Optional<ClusterTag> before = tag.or(() -> founders);
+        founders = Optional.of(written).filter(ClusterTag::namesOnlyFounders);
+        tag = Optional.of(written).filter(it -> !it.namesOnlyFounders());
+        if (!before.equals(Optional.of(written))) {
+            announcedTo = written.forming()
+                    ? group().expected().stream().map(Instance::id).toList()
+                    : List.of();
+        }
         changed();
     }
 
@@ -533,7 +553,7 @@ public final class AwsModel {
                         "etcd",
                         desired * weight,
                         instances,
-                        tag,
+                        tag.or(() -> founders),
                         weights,
                         OperatorPause.in(otherTags),
                         BackupLocationsTag.in(otherTags, ScalingGroup.TagKeys.DEFAULT.own()),

@@ -12,10 +12,11 @@ import io.etcdaws.model.aws.MetadataAnnouncements;
 import io.etcdaws.model.aws.MetadataAnnouncements.Rebalance;
 import io.etcdaws.model.aws.MetadataAnnouncements.SpotAction;
 import io.etcdaws.model.aws.TerminationNotice;
-import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.model.etcd.PeerUrl;
+import io.etcdaws.model.etcd.StartNote;
+import io.etcdaws.simulation.LocalReadFault;
 import io.etcdaws.simulation.StartFaults;
 import io.etcdaws.simulation.etcd.DataDisk;
 import io.etcdaws.simulation.etcd.SimulatedEtcd;
@@ -27,6 +28,7 @@ import io.etcdaws.simulation.time.VirtualTime;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -57,8 +59,27 @@ public final class SimulatedInstance {
     /** When it last confirmed a restore, by its own clock. */
     public Optional<Instant> confirmedAt = Optional.empty();
 
-    /** The cluster in its note about {@code --force-new-cluster}. */
-    public Optional<ClusterId> forcedStartNote = Optional.empty();
+    /** Its notes about the start of etcd. */
+    public final Map<StartNote.Kind, StartNote> startNotes = new EnumMap<>(StartNote.Kind.class);
+
+    /** When it was last let form a cluster, in milliseconds, and {@link #directoryChanges} at that time. */
+    public long foundedAt;
+
+    public int changesAtFounding;
+
+    /** Counts how often etcd has created data in the data directory, or its disk was replaced. */
+    public int directoryChanges;
+
+    /** Its EBS volume with the data, and the one that the program has noted. 0 stands for none. */
+    public int volume = 1;
+
+    public int notedVolume;
+
+    /** Whether it has lost the directory of the peers file. */
+    public boolean hasLostNotes;
+
+    /** What goes wrong when the program reads on this machine. */
+    public final Set<LocalReadFault> readFaults = new HashSet<>();
 
     public InstanceState state = InstanceState.PENDING;
 

@@ -79,7 +79,7 @@ public record DataInvariants(Simulation world) {
                     && !world.excuses(Excuse.UNRECOGNISED_COPY, copyStarted)
                     && !(lostEntriesStarted && world.excusedBy.unexaminedData())
                     && !world.excuses(
-                            Excuse.SAME_IDS_AGAIN, world.aws.tag.isEmpty() && isBornAgain(leader.disk.cluster))
+                            Excuse.SAME_IDS_AGAIN, world.recovery.mayFormAgain() && isBornAgain(leader.disk.cluster))
                     && !world.excuses(Excuse.MAJORITY_LOST, !left)) {
                 throw violated("leader on " + leader.machine + " lacks the acknowledged entry " + written);
             }

@@ -78,7 +78,7 @@ public enum Excuse {
      * and copies".
      */
     START_WITHOUT_ONCE,
-    /** Nothing maintained the members and the tag between the starts of etcd. See "Without periodic mode". */
+    /** Nothing maintained the members between the starts of etcd. See "Without periodic mode". */
     NO_PERIODIC_MODE,
     /**
      * The instance was detached, or in the warm pool. Nodes do not see its data, and neither repair nor promote its member. See
@@ -102,7 +102,7 @@ public enum Excuse {
     DATA_MOVED_AWAY,
     /** A disk was copied before the program had run on it. See "Disks and copies". */
     UNRECOGNISED_COPY,
-    /** An empty cluster formed in an untagged group, with the ids of the old one. See "Without periodic mode". */
+    /** An empty cluster formed with the ids of the old one, because its founders could not know that they had run. See "What a start cannot know". */
     SAME_IDS_AGAIN,
     /** A member lost its disk before the cluster listed it as started. See "What needs an operator". */
     LISTED_AS_UNSTARTED,
@@ -126,7 +126,7 @@ public enum Excuse {
     REBUILT_TWICE,
     /**
      * A cluster formed in an untagged group, beside data that was too damaged to start. A node that proves such damage writes the
-     * tag, but that can be too late. See "Set the tag".
+     * tag, but that can be too late. See "Forming and growing".
      */
     UNTAGGED_DAMAGE,
     /**
@@ -146,7 +146,7 @@ public enum Excuse {
     WARM_POOL_WITHOUT_TAG,
     /** Instances were replaced before the new cluster had its tag. See "Forming and growing". */
     YOUNG_CLUSTER,
-    /** Most first nodes of a cluster were gone, or had started with different lists. See "What needs an operator". */
+    /** First nodes of a cluster were gone before it served, or had started with different lists. See "What needs an operator". */
     FOUNDERS_GONE,
     /** A node had seen a cluster whose members are all gone. See "What needs an operator". */
     SEEN_CLUSTER_GONE,

@@ -10,6 +10,7 @@ import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.simulation.Simulation;
 import io.etcdaws.simulation.Step;
+import io.etcdaws.simulation.aws.AwsModel;
 import io.etcdaws.simulation.aws.SimulatedInstance;
 import io.etcdaws.simulation.etcd.SimulatedEtcd;
 import io.etcdaws.simulation.program.InFlight;
@@ -86,7 +87,7 @@ public record HandWorkInvariants(Simulation world) {
         }
     }
 
-    /** While the tagged cluster serves, the data of a stray one does not start, a round stops its etcd, and its data stays. */
+    /** The data of a stray cluster does not start beside the tagged one. While that serves, a round stops the stray etcd, and its data stays. */
     final class NoSecondClusterServes extends Invariant {
 
         private final Map<ClusterId, Long> electedAt = new HashMap<>();
@@ -99,7 +100,9 @@ public record HandWorkInvariants(Simulation world) {
         @Override
         public void launches(SimulatedInstance machine) {
             Program decider = machine.decider;
-            if (decider != null && isSecond(machine) && !excuses(decider, decider.startedAt)) {
+            if (decider != null
+                    && (isSecond(machine) || isSecondOfStoppedCluster(machine))
+                    && !excuses(decider, decider.startedAt)) {
                 throw violated(machine + " starts a second cluster");
             }
         }
@@ -131,6 +134,22 @@ public record HandWorkInvariants(Simulation world) {
                             && !world.aws.isGivenUp(data.cluster))
                     && machine.givenUp.isEmpty()
                     && taggedLeader().isPresent();
+        }
+
+        /** The members of the tagged cluster may only be rebooting. */
+        private boolean isSecondOfStoppedCluster(SimulatedInstance machine) {
+            return world.plan.examinesData()
+                    && machine.inGroup
+                    && machine.givenUp.isEmpty()
+                    && machine.hasData(data -> world.strays.contains(data.cluster)
+                            && data.members().size() == 1
+                            && world.aws.wasTaggedFor(
+                                    AwsModel.REMEMBERED + MAX_AGE,
+                                    tag -> !tag.forming()
+                                            && !tag.names(data.cluster)
+                                            && world.aws
+                                                    .inGroup()
+                                                    .anyMatch(other -> other.hasData(it -> tag.names(it.cluster)))));
         }
 
         private Optional<SimulatedEtcd> taggedLeader() {

@@ -34,7 +34,7 @@ final class CrashingLearnerSimulationTest {
 
     @Test
     void norDoesOneWhoseCrashesFallBetweenTheRounds() {
-        KeptSchedule.of(5128755373860251657L, 3, Version.V3_5, 120000, Option.HOOKS, Option.SNAPSHOTS, Option.RECORDING)
+        KeptSchedule.of(5128755373860251702L, 3, Version.V3_5, 120000, Option.HOOKS, Option.SNAPSHOTS, Option.RECORDING)
                 .at(11713, Kind.INTERRUPT_AND_RETIRE, 1, 19)
                 .at(13729, Kind.PAUSE, 2, 20)
                 .at(39289, Kind.CRASH_IN_TURN, 2, 36)

@@ -15,7 +15,8 @@ final class MembershipRegressionSimulationTest {
     @Test
     void aNodeRemembersAfterAReloadThatItHasSeenACluster() {
         KeptSchedule.of(1, 2, Version.V3_5, 80_000)
-                .at(5_000, Kind.TAG_REFUSED, 0, 150)
+                .at(20_000, Kind.TAG_REFUSED, 0, 150)
+                .at(25_000, Kind.REMOVE_TAG, 0, 1)
                 .at(30_000, Kind.LOSE_DISK, 1, 1)
                 .at(50_000, Kind.TERMINATE, 0, 1)
                 .at(50_001, Kind.SCALE_IN, 0, 1)
@@ -40,7 +41,7 @@ final class MembershipRegressionSimulationTest {
 
     @Test
     void aNewMemberDoesNotAskAMemberOfTheReplacedCluster() {
-        KeptSchedule.of(5480132761104921085L, 5, Version.V3_5_OLD, 65_000, Option.JOIN_AS_VOTER, Option.DNS_NAMES)
+        KeptSchedule.of(5480132761104921221L, 5, Version.V3_5_OLD, 65_000, Option.JOIN_AS_VOTER, Option.DNS_NAMES)
                 .at(1_307, Kind.SHUT_DOWN, 2, 30)
                 .assertReaches("etcd would ask .* for the members, but the etcd there belongs to another cluster");
     }
@@ -87,7 +88,8 @@ final class MembershipRegressionSimulationTest {
     @Test
     void aNodeThatRebootsInTheShutdownOfAnUntaggedClusterSavesALastSnapshot() {
         KeptSchedule.of(2, 1, Version.V3_5, 180_000, Option.HOOKS, Option.SNAPSHOTS)
-                .at(5_000, Kind.TAG_REFUSED, 0, 150)
+                .at(20_000, Kind.TAG_REFUSED, 0, 150)
+                .at(25_000, Kind.REMOVE_TAG, 0, 1)
                 .at(60_000, Kind.SHUT_DOWN, 0, 100)
                 .at(60_001, Kind.READDRESS, 0, 1)
                 .assertReaches(
@@ -115,7 +117,7 @@ final class MembershipRegressionSimulationTest {
     }
 
     @Test
-    void aShutdownWaitsForTheGroupsDataWhileOnlyASecondClusterServes() {
+    void aShutdownWaitsForTheGroupsDataWhileASecondClusterStaysDown() {
         KeptSchedule.of(
                         -568793350353851987L,
                         3,
@@ -130,8 +132,8 @@ final class MembershipRegressionSimulationTest {
                 .at(54_426, Kind.ROLL_BACK_NEEDED_DISK, 2, 29)
                 .assertReaches(
                         "RESTORE_BY_HAND",
+                        "i-00000001 +notes the refused start",
                         "is rolled back",
-                        "i-00000001 +its etcd leads",
                         "i-00000002 +saw .* decided to wait for etcd to provide a last snapshot");
     }
 

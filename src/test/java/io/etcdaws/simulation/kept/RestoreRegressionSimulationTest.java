@@ -64,24 +64,13 @@ final class RestoreRegressionSimulationTest {
 
     @Test
     void aRestoreOfOwnDataKeepsAWriteFromJustBeforeItStopsEtcd() {
-        KeptSchedule.of(
-                        2775970929852823878L,
-                        3,
-                        Version.V3_5,
-                        120_000,
-                        Option.HOOKS,
-                        Option.WARM_POOL,
-                        Option.RECORDING)
-                .at(10_844, Kind.REFRESH, 1, 1)
-                .at(11_067, Kind.INTERRUPT_AND_RETIRE, 1, 8)
-                .at(14_237, Kind.SCALE_IN, 2, 7)
-                .at(37_736, Kind.FRAGMENT, 1, 14)
-                .at(47_286, Kind.CRASH_AT_STORE, 2, 18)
-                .at(50_878, Kind.HANG_MAJORITY, 2, 38)
+        KeptSchedule.of(1, 3, Version.V3_5, 190_000, Option.RECORDING)
+                .at(45_000, Kind.RECOVER_BEFORE_TAG, 0, 10)
+                .at(50_000, Kind.HANG_MAJORITY, 0, 140)
                 .assertReaches(
                         "Data to restore: this node's own data",
                         "The new cluster gets the id",
-                        "Its cluster may have accepted writes since then");
+                        "i-00000001 has newer data than the plan showed. Its cluster may have accepted writes since then");
     }
 
     @Test
@@ -95,8 +84,9 @@ final class RestoreRegressionSimulationTest {
     @Test
     void theAdviceAfterARefusedTagDoesNotGoBackInAClusterThatServesByThen() {
         KeptSchedule.of(1157937544459567401L, 1, Version.V3_5, 65_000, Option.WARM_POOL, Option.SNAPSHOTS)
-                .at(21_089, Kind.RESTORE, 0, 25)
-                .at(22_351, Kind.TAG_REFUSED, 0, 6)
+                .at(45_000, Kind.TAG_REFUSED, 0, 6)
+                .at(45_000, Kind.KILL_ETCD, 0, 1)
+                .at(45_001, Kind.RESTORE, 0, 25)
                 .assertReaches(
                         "restores a snapshot on .*: latest --replace",
                         "finish the restore: etcd-aws snapshot restore latest$",
@@ -300,7 +290,7 @@ final class RestoreRegressionSimulationTest {
     @Test
     void theAdviceRestoresTheOnlySnapshotAlthoughItIsSuspect() {
         KeptSchedule.of(
-                        4835253767791477858L,
+                        4835253767791477878L,
                         4,
                         Version.V3_4,
                         120_000,
@@ -317,7 +307,7 @@ final class RestoreRegressionSimulationTest {
     @Test
     void aSnapshotOfTheReplacedClusterFromTheFutureDoesNotHideTheNextCluster() {
         KeptSchedule.of(
-                        -3383417745570463499L,
+                        -3383417745570463487L,
                         3,
                         Version.V3_4,
                         120_000,
@@ -433,7 +423,7 @@ final class RestoreRegressionSimulationTest {
     @Test
     @Tag("slow")
     void aRepeatedCommandDoesNotGoBackAgainAfterItsClusterHasLostTheQuorum() {
-        KeptSchedule.of(1, 3, Version.V3_5, 110_000, Option.RECORDING)
+        KeptSchedule.of(22, 3, Version.V3_5, 110_000, Option.RECORDING)
                 .at(40_000, Kind.RESTORE, 0, 1)
                 .at(68_000, Kind.TAG_REFUSED, 0, 40)
                 .at(100_000, Kind.LOSE_MAJORITY, 0, 2)

@@ -93,7 +93,7 @@ final class SnapshotRegressionSimulationTest {
                         Option.WEIGHTS,
                         Option.RECORDING)
                 .at(20_747, Kind.PAUSE_MACHINE, 2, 18)
-                .at(21_259, Kind.LOSE_FILE, 1, 6)
+                .at(21_600, Kind.LOSE_FILE, 1, 6)
                 .assertReaches(
                         "has .*T000000Z.db.gz",
                         "loses .*T000000Z.db.gz",

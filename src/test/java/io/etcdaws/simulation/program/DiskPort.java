@@ -6,17 +6,21 @@ import io.etcdaws.membership.rules.data.DataDamageRules;
 import io.etcdaws.model.CustomNamePlacements;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.DataDirectory.Identity;
+import io.etcdaws.model.EarlierStart;
+import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.StoppedEtcdExamination;
 import io.etcdaws.model.StoppedMemberData;
 import io.etcdaws.model.TrialStartResult;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.EtcdOptions;
-import io.etcdaws.model.etcd.ForcedStartNote;
 import io.etcdaws.model.etcd.FreeDiskSpace;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.model.etcd.NextEtcdStart;
+import io.etcdaws.model.etcd.NextEtcdStart.Reading;
+import io.etcdaws.model.etcd.StartNote;
 import io.etcdaws.platform.etcd.MemberSnapshot;
+import io.etcdaws.simulation.LocalReadFault;
 import io.etcdaws.simulation.Simulation;
 import io.etcdaws.simulation.StartFaults;
 import io.etcdaws.simulation.aws.SimulatedInstance;
@@ -67,7 +71,13 @@ record DiskPort(Simulation world, Program program) implements PeersFile, LocalFi
 
     @Override
     public Optional<String> content() {
-        return Optional.ofNullable(program.machine.peersFile);
+        return Optional.ofNullable(program.machine.peersFile)
+                .filter(any -> !has(LocalReadFault.PEERS_FILE_FAILS))
+                .map(text -> has(LocalReadFault.PEERS_FILE_IS_CUT_SHORT) ? text.substring(0, text.length() / 3) : text);
+    }
+
+    private boolean has(LocalReadFault fault) {
+        return program.machine.readFaults.contains(fault);
     }
 
     @Override
@@ -82,37 +92,59 @@ record DiskPort(Simulation world, Program program) implements PeersFile, LocalFi
 
         Optional<InstanceId> hardware = world.plan.seed() % 2 == 0 ? Optional.of(machine.id) : Optional.empty();
         boolean fits = content().filter(program::fitsSettings).isPresent();
+        boolean untouched = !world.plan.dataSeen() || machine.directoryChanges == machine.changesAtFounding;
+        boolean recent = world.time.now() - machine.foundedAt < EarlierStart.Founding.RECENT.toMillis();
+        EarlierStart earlier = new EarlierStart(
+                content().flatMap(program::parse),
+                Set.of(machine.address),
+                justStarted(),
+                machine.etcd != null,
+                noteOf(StartNote.Kind.FOUNDED)
+                        .map(note -> new EarlierStart.Founding(
+                                note, untouched && note.cluster().isPresent(), recent)),
+                noteOf(StartNote.Kind.REFUSED));
         return new Contents(
                 data(machine),
                 content(),
                 fits,
                 hardware,
-                justStarted(),
-                machine.etcd != null,
+                earlier,
                 Optional.empty(),
-                nextStart(machine)
-                        .with(world.handWork.configFileOf(machine))
-                        .withNote(machine.forcedStartNote.map(cluster ->
-                                new ForcedStartNote(Optional.of(cluster), "/etc/sysconfig/etcd-peers.forced"))),
-                machine.placements,
-                Set.of(machine.address));
+                nextStart(machine).with(world.handWork.configFileOf(machine)).withNote(noteOf(StartNote.Kind.FORCED)),
+                machine.placements);
     }
 
-    private static NextEtcdStart nextStart(SimulatedInstance machine) {
-        return machine.etcdVariables.isEmpty()
-                ? NextEtcdStart.UNKNOWN
-                : NextEtcdStart.of(EtcdOptions.of(List.of(), machine.etcdVariables, true), 0);
+    private Optional<StartNote> noteOf(StartNote.Kind kind) {
+        return Optional.ofNullable(program.machine.startNotes.get(kind))
+                .map(note ->
+                        has(LocalReadFault.START_NOTES_FAIL) ? new StartNote(Optional.empty(), "", note.file()) : note);
+    }
+
+    private NextEtcdStart nextStart(SimulatedInstance machine) {
+        if (has(LocalReadFault.UNIT_FAILS) || has(LocalReadFault.UNIT_IS_CUT_SHORT)) {
+            return NextEtcdStart.UNKNOWN.with(has(LocalReadFault.UNIT_FAILS) ? Reading.NO_ANSWER : Reading.UNREAD_FILE);
+        }
+        EtcdOptions options = machine.etcdVariables.isEmpty()
+                ? EtcdOptions.UNKNOWN
+                : EtcdOptions.of(List.of(), machine.etcdVariables, true);
+        return NextEtcdStart.of(options, 0).with(Reading.WHOLE_UNIT);
     }
 
     private DataDirectory data(SimulatedInstance machine) {
         DataDisk disk = machine.data;
-        if (!world.plan.dataSeen()) {
+        if (!world.plan.dataSeen() || has(LocalReadFault.DATA_FAILS)) {
             return DataDirectory.UNKNOWN;
         }
         if (disk == null || disk.movedAway) {
             return DataDirectory.EMPTY;
         }
+        if (has(LocalReadFault.DATA_IS_CUT_SHORT)) {
+            return DataDirectory.UNIDENTIFIED;
+        }
         DataDirectory data = DataDirectory.of(disk.self, disk.cluster).differing(disk.notedAsDiffering);
+        if (has(LocalReadFault.OWNER_NOTE_FAILS)) {
+            return data.withUnreadableNote("cannot be read");
+        }
         return disk.writtenOn == null ? data : data.writtenOn(disk.writtenOn);
     }
 
@@ -123,15 +155,30 @@ record DiskPort(Simulation world, Program program) implements PeersFile, LocalFi
 
     private Optional<StoppedMemberData> stopped() {
         return Optional.ofNullable(program.machine.data)
-                .filter(data -> world.plan.dataSeen() && program.machine.etcd == null && !data.movedAway)
+                .filter(data -> program.machine.etcd == null
+                        && data(program.machine).identity().isPresent())
                 .map(data -> new StoppedMemberData(
                         new Identity(data.self, data.cluster),
                         data.lastIndex(),
                         data.applied == null ? 0 : data.applied.index(),
                         world.plan.seed() % 2 == 0 ? world.plan.version().text : "",
                         false,
-                        Optional.ofNullable(program.machine.notedEntry.get(new Identity(data.self, data.cluster)))
-                                .map(entry -> new StoppedMemberData.Noted(entry, "/etc/sysconfig/etcd-peers.entry"))));
+                        noted(data)));
+    }
+
+    private Optional<StoppedMemberData.Noted> noted(DataDisk data) {
+        SimulatedInstance machine = program.machine;
+        Long entry = machine.notedEntry.get(new Identity(data.self, data.cluster));
+        boolean moved = machine.notedVolume != 0
+                && (machine.notedVolume != machine.volume || has(LocalReadFault.VOLUME_ID_FAILS));
+        boolean unread = entry != null && has(LocalReadFault.ENTRY_NOTE_FAILS);
+        return entry == null && !moved
+                ? Optional.empty()
+                : Optional.of(new StoppedMemberData.Noted(
+                        entry == null || unread ? 0 : entry,
+                        Optional.of(unread ? "the note cannot be read" : "it is no longer on its volume")
+                                .filter(any -> moved || unread),
+                        "/etc/sysconfig/etcd-peers.entry"));
     }
 
     private boolean justStarted() {
@@ -262,18 +309,29 @@ record DiskPort(Simulation world, Program program) implements PeersFile, LocalFi
     }
 
     @Override
-    public void noteForcedStart(ClusterId cluster) {
+    public void note(StartNote.Kind kind, ClusterId cluster, String detail) {
         if (program.countCall() && !program.machine.fileUnwritable) {
-            world.note(program.machine.id.value(), "notes the forced start");
-            program.machine.forcedStartNote = Optional.of(cluster);
+            String name = ObservationText.name(kind);
+            world.note(program.machine.id.value(), "notes the " + name + " start");
+            program.machine.startNotes.put(
+                    kind, new StartNote(Optional.of(cluster), detail, "/etc/sysconfig/etcd-peers." + name));
         }
     }
 
     @Override
-    public void forgetForcedStart() {
+    public void noteFounding(InstanceId instance, ClusterId cluster) {
+        note(StartNote.Kind.FOUNDED, cluster, "");
+        if (program.alive() && !program.machine.fileUnwritable) {
+            program.machine.foundedAt = world.time.now();
+            program.machine.changesAtFounding = program.machine.directoryChanges;
+        }
+    }
+
+    @Override
+    public void forget(StartNote.Kind kind) {
         if (program.countCall()) {
-            world.note(program.machine.id.value(), "forgets the forced start");
-            program.machine.forcedStartNote = Optional.empty();
+            world.note(program.machine.id.value(), "forgets the " + ObservationText.name(kind) + " start");
+            program.machine.startNotes.remove(kind);
         }
     }
 
@@ -281,8 +339,17 @@ record DiskPort(Simulation world, Program program) implements PeersFile, LocalFi
     public void allowStart() {
         SimulatedInstance machine = program.machine;
         machine.allowedAt = world.time.now();
+        stopped()
+                .filter(data ->
+                        data.noted().flatMap(StoppedMemberData.Noted::doubt).isPresent())
+                .ifPresent(data -> machine.notedEntry = Map.of(
+                        data.of(),
+                        Math.max(data.logged() + 1, data.noted().orElseThrow().entry())));
         if (data(machine).isEmpty()) {
             machine.notedEntry = Map.of();
+        }
+        if (data(machine).isEmpty() || stopped().isPresent()) {
+            machine.notedVolume = has(LocalReadFault.VOLUME_ID_FAILS) ? 0 : machine.volume;
         }
         if (machine.etcd == null && machine.startedWith != machine.data) {
             machine.startedWith = machine.data;

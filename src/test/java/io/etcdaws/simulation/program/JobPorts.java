@@ -223,6 +223,7 @@ public final class JobPorts
             throw new IOException("the file cannot be written");
         }
         program.machine.notedEntry = Map.of(of, entry);
+        program.machine.notedVolume = program.machine.volume;
     }
 
     private void keepVerdict(OwnDataAgreement verdict) throws IOException {

@@ -63,6 +63,7 @@ public final class Launcher {
             // The program noted this instance in the directory before etcd started.
             fresh.writtenOn = machine.id;
             machine.data = fresh;
+            machine.directoryChanges++;
         });
         if (judged.refusal().isEmpty()) {
             etcd.start(machine, machine.givenName.orElse(file.get().name()));

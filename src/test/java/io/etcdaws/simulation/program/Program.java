@@ -27,6 +27,7 @@ import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.etcd.InitialCluster;
 import io.etcdaws.model.time.MonotonicTime;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.aws.AwsSettings;
@@ -37,6 +38,7 @@ import io.etcdaws.platform.etcd.options.PeersFileSettings;
 import io.etcdaws.platform.os.MonotonicClock;
 import io.etcdaws.platform.os.SystemMonotonicClock;
 import io.etcdaws.simulation.Guard;
+import io.etcdaws.simulation.LocalReadFault;
 import io.etcdaws.simulation.Plan.Option;
 import io.etcdaws.simulation.Simulation;
 import io.etcdaws.simulation.aws.SimulatedInstance;
@@ -91,6 +93,7 @@ public final class Program {
     private final VirtualTime.Stoppable process;
     private final ActorRef<?> actor;
     private final Map<String, Boolean> fittingFiles = new HashMap<>();
+    private final Map<String, Optional<InitialCluster>> parsedFiles = new HashMap<>();
     public final JobPorts jobPorts;
     private boolean alive = true;
     private int callsUntilCrash = -1;
@@ -208,7 +211,7 @@ public final class Program {
                 clock,
                 this::jittered,
                 disk,
-                Runnable::run,
+                this::onDisk,
                 jobPorts.jobs::agreement,
                 sources(aws, etcd),
                 new ReconcilerPorts.Reports(jobPorts.conditions, new Listener()));
@@ -276,6 +279,18 @@ public final class Program {
     /** Remembers the answer, because every round reads the file twice. */
     boolean fitsSettings(String peersFile) {
         return fittingFiles.computeIfAbsent(peersFile, text -> PeersFileParser.fits(text, FILE_SETTINGS));
+    }
+
+    Optional<InitialCluster> parse(String peersFile) {
+        return parsedFiles.computeIfAbsent(peersFile, PeersFileParser::parse);
+    }
+
+    private void onDisk(Runnable work) {
+        if (machine.readFaults.contains(LocalReadFault.ALL_ARE_SLOW)) {
+            deliverAfter(LocalReadFault.SLOW_MILLIS, work);
+        } else {
+            work.run();
+        }
     }
 
     private Duration jittered(Duration pause) {

@@ -12,17 +12,14 @@ import io.etcdaws.model.aws.LocalNode;
 import io.etcdaws.model.check.Condition;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.EtcdConfigFile;
-import io.etcdaws.model.etcd.ForcedStartNote;
-import io.etcdaws.model.etcd.HostAddress;
-import io.etcdaws.model.etcd.InitialCluster;
 import io.etcdaws.model.etcd.LocalEtcdEvidence;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.model.etcd.NextEtcdStart;
+import io.etcdaws.model.etcd.StartNote;
 import io.etcdaws.platform.etcd.MemberSnapshot;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.regex.Pattern;
 
 /** The files on this machine. All calls block, but only {@link #tryData} and {@link #stoppedSnapshot} can take long. */
@@ -33,61 +30,36 @@ public interface LocalFiles {
      * @param peersFile the content of the peers file, if there is one
      * @param fitsSettings whether the present settings would give the same content, see {@link PeersFileParser#fits}
      * @param machine the instance id that the hardware reports, if it does
-     * @param etcdEndedEarly whether etcd exited soon after its last start
-     * @param etcdRuns whether etcd uses the data now. Only {@link #inspect} looks
      * @param expiring says if a certificate expires soon
      * @param nextStart only {@link #read} looks for an {@link EtcdConfigFile}
-     * @param ownHosts the addresses in this node's peer URLs that a network interface of this machine has
      */
     record Contents(
             DataDirectory dataDirectory,
             Optional<String> peersFile,
             boolean fitsSettings,
             Optional<InstanceId> machine,
-            boolean etcdEndedEarly,
-            boolean etcdRuns,
+            EarlierStart earlier,
             Optional<Condition> expiring,
             NextEtcdStart nextStart,
-            CustomNamePlacements placements,
-            Set<HostAddress> ownHosts) {
+            CustomNamePlacements placements) {
+
         public Contents with(StoppedEtcdExamination found) {
-            return with(dataDirectory.with(found));
+            return with(dataDirectory.with(found), nextStart);
         }
 
         public Contents atRevision(OptionalLong revision) {
-            return with(dataDirectory.atRevision(revision));
-        }
-
-        private Contents with(DataDirectory data) {
-            return new Contents(
-                    data,
-                    peersFile,
-                    fitsSettings,
-                    machine,
-                    etcdEndedEarly,
-                    etcdRuns,
-                    expiring,
-                    nextStart,
-                    placements,
-                    ownHosts);
+            return with(dataDirectory.atRevision(revision), nextStart);
         }
 
         public Contents with(Optional<EtcdConfigFile> found) {
-            return new Contents(
-                    dataDirectory,
-                    peersFile,
-                    fitsSettings,
-                    machine,
-                    etcdEndedEarly,
-                    etcdRuns,
-                    expiring,
-                    nextStart.with(found),
-                    placements,
-                    ownHosts);
+            return with(dataDirectory, nextStart.with(found));
+        }
+
+        private Contents with(DataDirectory data, NextEtcdStart start) {
+            return new Contents(data, peersFile, fitsSettings, machine, earlier, expiring, start, placements);
         }
 
         public ObservedFiles observed(PeersFileState state) {
-            EarlierStart earlier = new EarlierStart(storedCluster(), ownHosts, etcdEndedEarly, etcdRuns);
             return new ObservedFiles(dataDirectory, state, earlier, nextStart, LocalEtcdEvidence.NONE);
         }
 
@@ -96,7 +68,10 @@ public interface LocalFiles {
             if (!names(node.id())) {
                 return PeersFileState.MISSING;
             }
-            return storedClusterAt(node.address()).isPresent() && fitsSettings
+            return earlier.peersFile()
+                                    .filter(it -> it.mayLeadTo(node.address(), earlier.ownHosts()))
+                                    .isPresent()
+                            && fitsSettings
                     ? PeersFileState.CURRENT
                     : PeersFileState.OUTDATED;
         }
@@ -109,17 +84,7 @@ public interface LocalFiles {
             if (!names(instance)) {
                 return PeersFileState.MISSING;
             }
-            return fitsSettings || storedCluster().isEmpty() ? PeersFileState.CURRENT : PeersFileState.OUTDATED;
-        }
-
-        /** Returns the cluster that the peers file describes. */
-        public Optional<InitialCluster> storedCluster() {
-            return peersFile.flatMap(PeersFileParser::parse);
-        }
-
-        /** Returns the cluster that the peers file describes, or empty if the file's own peer URL no longer leads to the node with this address. */
-        public Optional<InitialCluster> storedClusterAt(HostAddress address) {
-            return storedCluster().filter(it -> it.mayLeadTo(address, ownHosts));
+            return fitsSettings || earlier.peersFile().isEmpty() ? PeersFileState.CURRENT : PeersFileState.OUTDATED;
         }
 
         private boolean names(InstanceId instance) {
@@ -180,11 +145,14 @@ public interface LocalFiles {
     /** Notes that this node confirms a restore now. A failure is only logged, because a full disk must not hold up a restore. */
     void recordConfirmation();
 
-    /** Stores a {@link ForcedStartNote} about this cluster. A failure is only logged, because the refusal must still be reported. */
-    void noteForcedStart(ClusterId cluster);
+    /** Stores a note. A failure is only logged, because the decision must still be carried out. */
+    void note(StartNote.Kind kind, ClusterId cluster, String detail);
 
-    /** Deletes that note. A failure is only logged, because the note refuses no start without the option. */
-    void forgetForcedStart();
+    /** Stores the note of a founder, with the present state of the data directory. */
+    void noteFounding(InstanceId instance, ClusterId cluster);
+
+    /** Deletes a note. A failure is only logged, because the next proof deletes it, too. */
+    void forget(StartNote.Kind kind);
 
     void allowStart();
 

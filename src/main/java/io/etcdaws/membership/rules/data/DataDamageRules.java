@@ -75,8 +75,10 @@ public final class DataDamageRules {
         }
         String end = "the write-ahead log ends at entry " + data.logged()
                 + data.rolledBackFrom()
-                        .map(noted -> ", but this member had entry " + noted.entry()
-                                + " before, so its volume may have been rolled back")
+                        .map(noted -> noted.doubt()
+                                        .map(doubt -> ", but " + doubt)
+                                        .orElse(", but this member had entry " + noted.entry() + " before")
+                                + ", so its volume may have been rolled back")
                         .orElse(data.hasShortLog() ? ", but the database has entry " + data.applied() : "");
         if (hasLostEntries(data, error)) {
             return Optional.of(new Flaw(

@@ -11,12 +11,13 @@ import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.StoppedEtcdExamination.Flaw;
+import io.etcdaws.model.StoppedMemberData;
 import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.check.Condition;
 
 /**
- * Delays the start of a member whose log ends before its database, or before the entry that is noted beside the peers file. It may have
+ * Delays the start of a member whose log ends before its database, or before the entry that is noted beside the peers file, or is on another volume than the noted one. It may have
  * forgotten entries that it has acknowledged, and its vote could elect a leader that lacks them. That cannot happen once a quorum of other
  * voters has all entries.
  *
@@ -36,13 +37,27 @@ public final class ShortWalRules {
         }
         Flaw flaw = data.flaw().get();
         Observation observation = facts.seen().get();
-        return othersHaveAllEntries(flaw, observation)
+        return mayStart(flaw, observation)
                 ? StartVerdict.ALLOWS
                 : new StartVerdict.Forbids(Decision.Wait.untilSafe(
                         MissingQuorumAdvice.isAlone(observation) ? "a restore" : "the other members to have a quorum",
                         fix(observation),
                         Rule.START_WITH_OWN_DATA.because(
                                 describeWait(flaw, observation), ObservationText.ownData(data))));
+    }
+
+    /** The only member may move to another volume: no other member has a later write that its vote could take back. */
+    private static boolean mayStart(Flaw flaw, Observation observation) {
+        boolean onlyMoved = observation
+                .dataDirectory()
+                .examination()
+                .rolledBackFrom()
+                .flatMap(StoppedMemberData.Noted::doubt)
+                .isPresent();
+        return othersHaveAllEntries(flaw, observation)
+                || (onlyMoved
+                        && MissingQuorumAdvice.isAlone(observation)
+                        && observation.group().desiredInstances() <= 1);
     }
 
     private static boolean othersHaveAllEntries(Flaw flaw, Observation observation) {
@@ -54,7 +69,7 @@ public final class ShortWalRules {
     }
 
     public static Condition condition(Flaw flaw, Observation observation) {
-        return othersHaveAllEntries(flaw, observation)
+        return mayStart(flaw, observation)
                 ? new Condition(
                         Condition.Kind.BAD_DATA,
                         "the data on this node " + flaw + ". etcd gets the entries from the leader when it starts",

@@ -33,9 +33,9 @@ public final class InitialClusterBuilder {
 
     private InitialClusterBuilder() {}
 
-    /** Returns a new cluster with the group's expected instances. */
-    public static InitialCluster toForm(Observation observation, DecisionPolicy policy, Optional<String> predecessor) {
-        List<Entry> entries = ofGroup(observation, policy);
+    /** Returns a new cluster with these founders. */
+    public static InitialCluster toForm(
+            List<Entry> entries, Observation observation, DecisionPolicy policy, Optional<String> predecessor) {
         List<String> names = entries.stream().map(Entry::name).toList();
         String token = BootstrapIdCalculator.token(policy.bootstrap().clusterToken(), names, predecessor);
         return new InitialCluster(State.NEW, observation.self().id().value(), entries, token, false);
@@ -105,7 +105,7 @@ public final class InitialClusterBuilder {
     }
 
     /** Returns the expected instances with an address, and this node. */
-    private static List<Entry> ofGroup(Observation observation, DecisionPolicy policy) {
+    public static List<Entry> ofGroup(Observation observation, DecisionPolicy policy) {
         return ofGroup(policy.peerUrl(observation.self().address()), observation, policy);
     }
 

@@ -1,6 +1,7 @@
 package io.etcdaws.membership.rules.settings;
 
 import io.etcdaws.membership.rules.decision.Decision;
+import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.membership.rules.start.StartFacts;
 import io.etcdaws.membership.rules.start.StartVerdict;
 import io.etcdaws.membership.rules.start.StartVerdict.Need;
@@ -15,11 +16,11 @@ import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.EtcdOption;
 import io.etcdaws.model.etcd.EtcdOptions;
-import io.etcdaws.model.etcd.ForcedStartNote;
 import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.model.etcd.NextEtcdStart;
+import io.etcdaws.model.etcd.StartNote;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -31,17 +32,22 @@ import java.util.stream.Collectors;
  * Keeps etcd from a start with a forgotten {@code --force-new-cluster}, which would evict the other voters and lose their writes.
  *
  * <p>The start is refused while another voter runs. Silence proves nothing, because the others may only stall. So a node that has seen the
- * option beside a working cluster keeps a {@link ForcedStartNote}, and refuses until the option or the note is gone.
+ * option beside a working cluster keeps a {@link StartNote}, and refuses until the option or the note is gone.
  *
  * <p>Limit: without the note, etcd starts with the option while no other voter answers, because the last survivor sees the same.
  */
 public final class ForcedStartRules {
+    /** The details of a note. A note has none if it is unknown where the option stood. */
+    private static final String IN_UNIT = "unit";
+
+    private static final String WITHOUT_UNIT = "no-unit";
+
     private ForcedStartRules() {}
 
     static StartVerdict guard(StartFacts facts) {
         NextEtcdStart start = facts.nextStart();
         if (optionIn(start).isEmpty()) {
-            return StartVerdict.ALLOWS;
+            return awaitReading(facts);
         }
         boolean runsHere =
                 facts.ownHosts().stream().map(facts.peers()::get).anyMatch(state -> state != null && runs(state));
@@ -58,14 +64,61 @@ public final class ForcedStartRules {
                 .unlessTried(facts, "a start with this value of ETCD_FORCE_NEW_CLUSTER could harm the other members");
     }
 
+    /** Holds the start back while the noted option may only be out of sight. Each round reads its place again. */
+    private static StartVerdict awaitReading(StartFacts facts) {
+        NextEtcdStart start = facts.nextStart();
+        StartNote note =
+                noteAbout(start, facts.data()).filter(any -> mayBeUnread(start)).orElse(null);
+        if (note == null) {
+            return StartVerdict.ALLOWS;
+        }
+        String why =
+                "this node has seen --force-new-cluster among etcd's options while other voters worked, and cannot read whether it is gone: "
+                        + (start.reading() == NextEtcdStart.Reading.UNREAD_FILE
+                                ? "a file with those options is missing or unreadable"
+                                : "systemd does not answer");
+        return facts.seen().isEmpty()
+                ? Need.PEERS.unlessTried(facts, why)
+                : new StartVerdict.Forbids(Decision.Wait.untilSafe(
+                        "etcd's options to be readable",
+                        Fix.of(
+                                "only if you have removed the option, confirm that on this node",
+                                ExternalCommand.delete(note.file())),
+                        Rule.REFUSE_HARMFUL_SETTING.because(why)));
+    }
+
+    /** Returns whether there is a note, and the place where the option stood was not read completely. */
+    public static boolean mayBeUnread(NextEtcdStart start) {
+        return start.forcedStartNote()
+                .filter(note -> switch (start.reading()) {
+                    case WHOLE_UNIT, NO_UNIT -> false;
+                    case NO_SYSTEMD -> note.detail().equals(IN_UNIT);
+                    case NO_ANSWER -> !note.detail().equals(WITHOUT_UNIT);
+                    case UNREAD_FILE -> true;
+                })
+                .isPresent();
+    }
+
+    /** Returns the detail for the note. */
+    public static String placeIn(NextEtcdStart start) {
+        return switch (start.reading()) {
+            case WHOLE_UNIT, UNREAD_FILE -> IN_UNIT;
+            case NO_UNIT, NO_SYSTEMD -> WITHOUT_UNIT;
+            case NO_ANSWER -> "";
+        };
+    }
+
+    private static Optional<StartNote> noteAbout(NextEtcdStart start, DataDirectory data) {
+        return start.forcedStartNote().filter(note -> !data.isEmpty() && note.mayConcern(data.cluster()));
+    }
+
     /** Decides from the note alone, so that the refusal needs neither AWS nor a peer. */
     private static Optional<Decision.Refuse> refuseAsNoted(NextEtcdStart start, DataDirectory data) {
         String why =
                 "This node has seen the option while other voters worked. They do not answer now, but may have later writes";
         String confirm =
                 "only if they are lost for good, and you give up those writes, keep the option and confirm that on this node";
-        return start.forcedStartNote()
-                .filter(note -> !data.isEmpty() && note.mayConcern(data.cluster()))
+        return noteAbout(start, data)
                 .flatMap(note -> optionIn(start)
                         .map(option -> HarmfulStartRules.refusal(
                                 option.problem().and(why).then(Fix.of(confirm, ExternalCommand.delete(note.file()))))));
@@ -105,7 +158,10 @@ public final class ForcedStartRules {
         boolean mayWork =
                 peers.values().stream().filter(PeerState::runsUnreadably).count() > 1;
         return (works || mayWork)
-                && !start.forcedStartNote().flatMap(ForcedStartNote::cluster).equals(Optional.of(cluster));
+                && start.forcedStartNote().stream()
+                        .noneMatch(note -> note.cluster().equals(Optional.of(cluster))
+                                && (note.detail().equals(IN_UNIT)
+                                        || !placeIn(start).equals(IN_UNIT)));
     }
 
     /** This node's etcd may answer at a DNS name, too, so its member id counts. */
@@ -126,7 +182,7 @@ public final class ForcedStartRules {
     public static boolean endsNote(NextEtcdStart start) {
         EtcdOptions options = start.options();
         return start.forcedStartNote().isPresent()
-                && (options.file().isEmpty() || options.complete())
+                && !mayBeUnread(start)
                 && CheckedOption.FORCE_NEW_CLUSTER.in(options).stream().allMatch(EtcdOption::isOff);
     }
 
@@ -138,7 +194,8 @@ public final class ForcedStartRules {
         NextEtcdStart start = seen.files().nextStart();
         return start.forcedStartNote().isPresent()
                 && seen.ownEtcd() instanceof PeerState.Serving own
-                && (optionIn(start).isEmpty() || (own.healthy() && votersOf(own).equals(List.of(own.self()))));
+                && ((optionIn(start).isEmpty() && !mayBeUnread(start))
+                        || (own.healthy() && votersOf(own).equals(List.of(own.self()))));
     }
 
     private static List<MemberId> votersOf(PeerState.Serving member) {

@@ -17,6 +17,7 @@ import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.check.Condition;
 import io.etcdaws.model.etcd.DatabaseQuota;
 import io.etcdaws.model.etcd.DatabaseStatus;
+import io.etcdaws.model.etcd.EtcdOptions;
 import io.etcdaws.model.etcd.EtcdVersion;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.NextEtcdStart;
@@ -65,8 +66,9 @@ public record HarmfulStartRules(Observation observation, DecisionPolicy policy) 
         return switch (harm) {
             // Without a quorum, nobody writes anyway, and this member may be needed to correct the quota.
             case STOPS_WRITES -> observation.clusters().withQuorum().isPresent();
-            // With data, etcd's own exit does no harm, and a wrong refusal could cost the quorum.
-            case ETCD_EXITS -> adds || lacksData();
+            // etcd is the judge of its own exit. But a member that was added and never starts keeps all other nodes
+            // from joining.
+            case ETCD_EXITS -> adds;
             case EVICTS_MEMBERS, NEEDS_DEFRAGMENTATION, HIDES_DATA, MAY_ISOLATE, SKIPS_FLUSHES -> false;
         };
     }
@@ -109,7 +111,9 @@ public record HarmfulStartRules(Observation observation, DecisionPolicy policy) 
 
     public List<HarmfulSetting> find() {
         NextEtcdStart start = observation.files().nextStart();
-        return start.equals(NextEtcdStart.UNKNOWN) ? List.of() : new EtcdSettingsRules(start, cluster(start)).all();
+        return start.options().equals(EtcdOptions.UNKNOWN)
+                ? List.of()
+                : new EtcdSettingsRules(start, cluster(start)).all();
     }
 
     private EtcdSettingsRules.Cluster cluster(NextEtcdStart start) {

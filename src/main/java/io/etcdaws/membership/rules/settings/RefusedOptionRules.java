@@ -28,6 +28,7 @@ public record RefusedOptionRules(EtcdOptions options, Optional<PeerUrl> formingU
                         Stream.of(CheckedOption.values())
                                 .flatMap(it -> isWrongFlag(it).or(() -> hasInvalidValue(it)).stream()),
                         usesDiscovery(),
+                        hasWrongFormat().stream(),
                         hasInvalidTimeouts().stream(),
                         formingUrl.flatMap(this::advertisesOtherUrl).stream())
                 .flatMap(found -> found)
@@ -38,7 +39,7 @@ public record RefusedOptionRules(EtcdOptions options, Optional<PeerUrl> formingU
     private Optional<HarmfulSetting> isGivenTwice(String flag) {
         String variable = EtcdOption.variableOf(flag);
         String both = "etcd exits if it gets both the flag --" + flag + " and the variable " + variable;
-        if (options.isOlderThan(4) || options.file().isPresent()) {
+        if (!options.isAtLeast(4) || options.file().isPresent()) {
             return Optional.empty();
         }
         if (options.ofPeersFile().contains(flag) && (!flag.equals(TOKEN) || formingUrl.isPresent())) {
@@ -50,6 +51,15 @@ public record RefusedOptionRules(EtcdOptions options, Optional<PeerUrl> formingU
                         variable,
                         both + ", even if the variable is empty",
                         toEdit("remove the flag --" + flag + ", or else the variable")))
+                : Optional.empty();
+    }
+
+    private Optional<HarmfulSetting> hasWrongFormat() {
+        return options.proven().wrongFormat()
+                ? Optional.of(exits(
+                        "ETCD_INITIAL_CLUSTER",
+                        "etcd exits, because its unit gives the peers file to docker --env-file, which keeps the quotes in the values",
+                        Fix.of("set peers-file.format to docker")))
                 : Optional.empty();
     }
 

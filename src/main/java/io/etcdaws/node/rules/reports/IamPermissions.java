@@ -15,37 +15,39 @@ public record IamPermissions(String partition, String region, String account, St
     private static final String ALL = "*";
 
     public List<IamStatement> member(boolean completesHooks, boolean tagsGroup) {
-        String groupArn = arn("autoscaling", "autoScalingGroup:*:autoScalingGroupName/" + group);
-        List<IamStatement> statements = new ArrayList<>(once());
+        List<IamStatement> statements = new ArrayList<>(once(false));
         if (completesHooks) {
             statements.add(allow("SeeTheHooks", ALL, "autoscaling:DescribeLifecycleHooks"));
             statements.add(allow(
                     "CompleteHooks",
-                    groupArn,
+                    groupArn(),
                     "autoscaling:CompleteLifecycleAction",
                     "autoscaling:RecordLifecycleActionHeartbeat"));
         }
         if (tagsGroup) {
-            statements.add(allow("TagTheGroup", groupArn, "autoscaling:CreateOrUpdateTags")
-                    .onlyIf(
-                            "ForAllValues:StringEquals",
-                            "aws:TagKeys",
-                            "etcd-aws:cluster-id",
-                            "etcd-aws:pause",
-                            "etcd-aws:pause-seen",
-                            "etcd-aws:backup")
-                    .onlyIf("Null", "aws:TagKeys", "false"));
+            statements.add(tag("etcd-aws:cluster-id", "etcd-aws:pause", "etcd-aws:pause-seen", "etcd-aws:backup"));
         }
         return List.copyOf(statements);
     }
 
-    public List<IamStatement> once() {
-        return List.of(allow(
+    public List<IamStatement> once(boolean tagsGroup) {
+        IamStatement see = allow(
                 "SeeTheGroup",
                 ALL,
                 "autoscaling:DescribeAutoScalingInstances",
                 "autoscaling:DescribeAutoScalingGroups",
-                "ec2:DescribeInstances"));
+                "ec2:DescribeInstances");
+        return tagsGroup ? List.of(see, tag("etcd-aws:cluster-id")) : List.of(see);
+    }
+
+    private IamStatement tag(String... keys) {
+        return allow("TagTheGroup", groupArn(), "autoscaling:CreateOrUpdateTags")
+                .onlyIf("ForAllValues:StringEquals", "aws:TagKeys", keys)
+                .onlyIf("Null", "aws:TagKeys", "false");
+    }
+
+    private String groupArn() {
+        return arn("autoscaling", "autoScalingGroup:*:autoScalingGroupName/" + group);
     }
 
     public List<IamStatement> proxy() {

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.membership.rules.Decider;
 import io.etcdaws.membership.rules.Scene;
+import io.etcdaws.membership.rules.decision.Decision;
+import io.etcdaws.membership.rules.initial.InitialClusterBuilder;
 import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.Observation;
 import io.etcdaws.platform.config.Defaults;
@@ -66,7 +68,13 @@ final class BootstrapRestoreRulesTest {
         String nodes = "a idle; b idle; c idle";
 
         assertTrue(Decider.decide(seen("a", nodes, ""), policy).reason().why().contains("forms no empty cluster"));
-        assertTrue(Decider.decide(seen("a", nodes, "forming c2 replaces c1"), policy)
+        Scene flagged = Scene.of("a")
+                .desired(3)
+                .nodes("a not-serving", "b not-serving", "c not-serving")
+                .tag("c1")
+                .set("force-empty-cluster", "c1");
+        var announced = InitialClusterBuilder.idOf(((Decision.WritePeersFile) flagged.decide()).content());
+        assertTrue(Decider.decide(seen("a", nodes, "forming " + announced + " replaces c1"), policy)
                 .reason()
                 .why()
                 .contains("gave up cluster c1"));

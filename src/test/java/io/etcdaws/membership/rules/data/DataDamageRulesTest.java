@@ -65,7 +65,12 @@ class DataDamageRulesTest {
             """)
     void aLogThatEndsBeforeTheNotedEntryIsShort(long applied, long noted, @Nullable String evidence) {
         StoppedMemberData data = new StoppedMemberData(
-                OWN, 9, applied, "", false, Optional.of(new StoppedMemberData.Noted(noted, "peers.entry")));
+                OWN,
+                9,
+                applied,
+                "",
+                false,
+                Optional.of(new StoppedMemberData.Noted(noted, Optional.empty(), "peers.entry")));
 
         assertEquals(
                 Optional.ofNullable(evidence).map(it -> new Flaw(Flaw.Kind.SHORT_LOG, OWN, List.of(it))),

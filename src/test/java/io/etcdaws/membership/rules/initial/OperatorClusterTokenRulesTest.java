@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.membership.rules.Decider;
 import io.etcdaws.membership.rules.Decisions;
+import io.etcdaws.membership.rules.GroupTagRules;
 import io.etcdaws.membership.rules.Lines;
 import io.etcdaws.membership.rules.Scene;
 import io.etcdaws.membership.rules.decision.Decision;
@@ -33,12 +34,15 @@ class OperatorClusterTokenRulesTest {
     }
 
     @Test
-    void aReplacementAlwaysGetsTheTokenThatItsTagPredictsAndSaysSoBeforeItTagsTheGroup() {
+    void aReplacementAlwaysGetsTheTokenThatItsTagPredictsAndSaysSo() {
         Scene scene = Scene.of("a").nodes("a not-serving", "b not-serving").tag("c1");
         Decision tagging = decide(scene.set("force-empty-cluster", "c1"), false);
         assertSays("etcd must start without --initial-cluster-token", tagging);
 
-        ClusterTag tag = ((Decision.WriteTag) tagging).tag();
+        ClusterTag tag = new GroupTagRules(scene.observation(), scene.policy())
+                .tagBefore(tagging)
+                .orElseThrow()
+                .tag();
         Scene other = Scene.of("b").nodes("a not-serving", "b not-serving").tag(tag.toString());
         assertEquals(tag.cluster(), idWith(token(decide(other, false))));
     }

@@ -11,8 +11,8 @@ import io.etcdaws.membership.rules.start.StartVerdict;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.etcd.ClusterId;
-import io.etcdaws.model.etcd.ForcedStartNote;
 import io.etcdaws.model.etcd.NextEtcdStart;
+import io.etcdaws.model.etcd.StartNote;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
@@ -30,7 +30,7 @@ class ForcedStartRulesTest {
         Optional<ClusterId> cluster =
                 Optional.of(note).filter(it -> it.startsWith("c")).map(ClusterId::parseHex);
         return HarmfulStartRulesTest.start(options, 0)
-                .withNote(Optional.of(new ForcedStartNote(cluster, FILE)).filter(any -> !note.equals("none")));
+                .withNote(Optional.of(new StartNote(cluster, "", FILE)).filter(any -> !note.equals("none")));
     }
 
     private static Scene stopped(String others, String options, String note) {
@@ -128,6 +128,7 @@ class ForcedStartRulesTest {
         NextEtcdStart noted = start("complete", "c1");
         Function<Optional<Map<String, String>>, NextEtcdStart> withFile =
                 values -> NextEtcdStart.of(noted.options().inFile("/etc/etcd.yaml", values), 0)
+                        .with(values.isEmpty() ? NextEtcdStart.Reading.UNREAD_FILE : NextEtcdStart.Reading.WHOLE_UNIT)
                         .withNote(noted.forcedStartNote());
 
         assertFalse(ForcedStartRules.endsNote(withFile.apply(Optional.empty())));
@@ -147,5 +148,29 @@ class ForcedStartRulesTest {
 
     private static Optional<ClusterId> toNote(Observation seen) {
         return ForcedStartRules.toNote(StartFacts.of(seen));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "unit, WHOLE_UNIT, true",
+        "unit, NO_UNIT, true",
+        "unit, NO_ANSWER, false",
+        "unit, NO_SYSTEMD, false",
+        "unit, UNREAD_FILE, false",
+        "no-unit, NO_ANSWER, true",
+        "no-unit, NO_SYSTEMD, true",
+        "'', NO_ANSWER, false",
+        "'', NO_SYSTEMD, true"
+    })
+    void onlyAReadingOfThePlaceWhereTheOptionStoodAllowsTheStartAndEndsTheNote(
+            String place, NextEtcdStart.Reading reading, boolean ends) {
+        NextEtcdStart start = NextEtcdStart.UNKNOWN
+                .with(reading)
+                .withNote(Optional.of(new StartNote(Optional.of(new ClusterId(0xc1)), place, FILE)));
+        Scene scene = stopped(STALLED, "complete", "none").with(start);
+
+        assertEquals(ends, !isRefused(scene));
+        assertEquals(ends, ForcedStartRules.endsNote(start));
+        assertEquals(ends, ForcedStartRules.endsNote(scene.peer("c", "serving").observation()));
     }
 }

@@ -261,10 +261,11 @@ class HarmfulStartRulesTest {
         "ETCD_INITIAL_ADVERTISE_PEER_URLS=http://node.example:2380, false",
         "--initial-advertise-peer-urls=http://$(hostname):2380, false"
     })
-    void anotherPeerUrlStopsOnlyANodeThatFormsACluster(String options, boolean refused) {
+    void anotherPeerUrlIsReportedOnlyOnANodeThatFormsAClusterAndStopsNone(String options, boolean reported) {
         Scene first = Scene.of("c").nodes("c not-serving").with(start(options, 0));
 
-        assertEquals(refused, isRefused(first));
+        assertFalse(isRefused(first));
+        assertEquals(reported, conditionsOf(first).contains("exits when it forms a cluster"));
         assertFalse(isRefused(newNode("", options)));
         assertFalse(isRefused(first.data("unknown").set("peers-file", "true")));
     }
@@ -274,6 +275,10 @@ class HarmfulStartRulesTest {
             /usr/bin/etcd --name a                                    | ''        | 3.5 | true
             /usr/bin/etcd --snapshot-count=5                          | ''        | 3.5 | true
             /bin/bash -c "GOMAXPROCS=2 /usr/bin/etcd --name=a"        | ''        | 3.5 | true
+            /bin/bash -c "GOMAXPROCS=$(nproc) etcd --name=${ETCD_NAME}" | ''      | 3.3 | false
+            /bin/bash -c "etcd --enable-grpc-gateway $(cat flags)"    | ''        | 3.5 | false
+            /bin/bash -c "etcd --election-timeout=`cat x` --data-dir $(a --name b)" | '' | 3.5 | false
+            /bin/bash -c "etcd --name $(hostname)"                    | ''        | 3.5 | true
             /usr/bin/etcd --name a                                    | ETCD_NAME | 3.5 | false
             /usr/bin/etcd --name a                                    | ''        | 3.3 | false
             /usr/bin/etcd --max-txn-ops 5 --discovery-srv ${NOTHING}  | ''        | 3.5 | false

@@ -142,10 +142,12 @@ final class DiskInvariants {
                     !(periodic && ownEtcd instanceof Serving) || decision instanceof StopEtcd);
         }
         require(
-                "only untagged data beside another cluster is a second one",
+                "only untagged data beside another cluster, running or tagged, is a second one",
                 rule != Rule.REFUSE_SECOND_CLUSTER
                         || ids.filter(it -> !isTagged(it.cluster())
-                                        && !Set.of(it.cluster()).containsAll(world.clustersInGroup()))
+                                        && (tag.filter(other -> !other.forming())
+                                                        .isPresent()
+                                                || !Set.of(it.cluster()).containsAll(world.clustersInGroup())))
                                 .isPresent());
     }
 

@@ -3,6 +3,7 @@ package io.etcdaws.membership.peersfile;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.etcd.StartNote;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,12 +11,12 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class ForcedStartFileTest {
+class StartNoteFileTest {
     @Test
     void aNoteThatIsCutOffCountsForAnyCluster(@TempDir Path directory) throws IOException {
-        ForcedStartFile file = new ForcedStartFile(directory.resolve("peers"));
+        StartNoteFile file = new StartNoteFile(directory.resolve("peers"), StartNote.Kind.FORCED);
         ClusterId cluster = ClusterId.parseHex("bf00ca05d1e2f3a4");
-        file.write(cluster);
+        file.write(cluster, "");
         assertEquals(Optional.of(cluster), file.read().orElseThrow().cluster());
 
         Files.writeString(directory.resolve("peers.forced"), "bf00ca05");
@@ -29,11 +30,15 @@ class ForcedStartFileTest {
 
         assertEquals(
                 Optional.empty(),
-                new ForcedStartFile(loop.resolve("peers")).read().orElseThrow().cluster());
+                new StartNoteFile(loop.resolve("peers"), StartNote.Kind.FORCED)
+                        .read()
+                        .orElseThrow()
+                        .cluster());
     }
 
     @Test
     void aMissingDirectoryHasNoNote(@TempDir Path directory) {
-        assertEquals(Optional.empty(), new ForcedStartFile(directory.resolve("missing/peers")).read());
+        assertEquals(
+                Optional.empty(), new StartNoteFile(directory.resolve("missing/peers"), StartNote.Kind.FORCED).read());
     }
 }

@@ -1,0 +1,103 @@
+package io.etcdaws.membership.rules;
+
+import io.etcdaws.membership.rules.initial.InitialClusterBuilder;
+import io.etcdaws.model.ClusterTag;
+import io.etcdaws.model.ClusterView;
+import io.etcdaws.model.DecisionPolicy;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.PeerState;
+import io.etcdaws.model.aws.InstanceId;
+import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.etcd.InitialCluster;
+import io.etcdaws.model.etcd.InitialCluster.Entry;
+import io.etcdaws.model.etcd.Member;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * Lets only its founders form a cluster that the group's tag announces, and each of them only once. Such a cluster may have served. A founder that
+ * starts for the first time has never voted, so it cannot take a write back.
+ *
+ * <p>Limit: a founder can form the cluster again if the directory of its peers file is lost with its data. If its data directory is unknown, it can
+ * also do that for {@link EarlierStart.Founding#RECENT}, because its etcd may not have started yet.
+ */
+record FounderRules(ClusterTag announced, Observation observation, DecisionPolicy policy) {
+    /** The founders are searched among the subsets of this many instances. */
+    private static final int MOST_SEARCHED = 10;
+
+    /** Returns whether etcd on this node may have voted in the announced cluster. */
+    boolean mayHaveVoted() {
+        return observation
+                        .files()
+                        .earlier()
+                        .founding()
+                        .filter(it -> it.note().mayConcern(Optional.of(ClusterId.parseHex(announced.cluster()))))
+                        .filter(it ->
+                                !it.untouched() || !(observation.dataDirectory().isEmpty() || it.recent()))
+                        .isPresent()
+                && !hasNeverServed();
+    }
+
+    /** Returns whether this node may start as this founder. An instance that only has its address may, if the cluster has no writes to lose. */
+    boolean mayStartAs(Member founder) {
+        return InstanceId.fromName(founder.name()).stream().allMatch(observation::isSelf) || hasNeverServed();
+    }
+
+    /** Returns whether so many founders wait for their first leader that the others are no quorum. */
+    private boolean hasNeverServed() {
+        return observation.peers(PeerState.Forming.class).anyMatch(it -> {
+            long waiting = observation.group().instances().stream()
+                    .flatMap(instance -> observation.etcdOn(instance).stream())
+                    .filter(peer -> peer instanceof PeerState.Forming other
+                            && other.cluster().equals(it.cluster()))
+                    .count();
+            return it.members().size() - waiting
+                    < ClusterView.quorumOf(it.members().size());
+        });
+    }
+
+    /**
+     * Returns the founders if this node is one of them, and enough of them are left for a quorum. The tag has only their id, so they are searched in
+     * this node's peers file, and among the instances of the group.
+     */
+    Optional<List<Entry>> findFounders() {
+        GroupTagRules tags = new GroupTagRules(observation, policy);
+        Entry own = new Entry(
+                observation.self().id().value(),
+                policy.peerUrl(observation.self().address()).text());
+        List<Entry> others = observation
+                .otherInstances()
+                .flatMap(it ->
+                        it
+                                .address()
+                                .map(address -> new Entry(
+                                        it.id().value(), policy.peerUrl(address).text()))
+                                .stream())
+                .limit(MOST_SEARCHED)
+                .toList();
+        Stream<List<Entry>> known = Stream.concat(
+                Stream.of(InitialClusterBuilder.ofGroup(observation, policy)),
+                observation.files().earlier().peersFile().map(InitialCluster::entries).stream());
+        Stream<List<Entry>> subsets = IntStream.range(0, 1 << others.size())
+                .mapToObj(chosen -> Stream.concat(
+                                Stream.of(own),
+                                IntStream.range(0, others.size())
+                                        .filter(at -> (chosen & (1 << at)) != 0)
+                                        .mapToObj(others::get))
+                        .toList());
+        return Stream.concat(known, subsets)
+                .filter(founders -> founders.contains(own) && announced.names(tags.idOf(founders)))
+                .findFirst()
+                .filter(this::haveQuorum);
+    }
+
+    private boolean haveQuorum(List<Entry> founders) {
+        long left = observation.group().expected().stream()
+                .filter(instance -> founders.stream()
+                        .anyMatch(it -> it.name().equals(instance.id().value())))
+                .count();
+        return left >= ClusterView.quorumOf(founders.size());
+    }
+}

@@ -1,0 +1,142 @@
+package io.etcdaws.membership.rules;
+
+import io.etcdaws.membership.rules.decision.Decision;
+import io.etcdaws.membership.rules.decision.Decision.WritePeersFile;
+import io.etcdaws.membership.rules.decision.Decision.WriteTag;
+import io.etcdaws.membership.rules.decision.Rule;
+import io.etcdaws.membership.rules.initial.InitialClusterBuilder;
+import io.etcdaws.model.ClusterFinder;
+import io.etcdaws.model.ClusterTag;
+import io.etcdaws.model.DecisionPolicy;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.ObservationText;
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.etcd.InitialCluster;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Says which tag the group must get before a decision is carried out. The tag announces a cluster before the first peers file that can form it. Nobody
+ * may see that cluster serve, because one-shot mode exits before etcd starts. So an announced cluster may have data, and {@link FounderRules} lets only
+ * its founders form it.
+ */
+public record GroupTagRules(Observation observation, DecisionPolicy policy) {
+    /** Returns whether etcd forms a cluster after this decision. The decision then depends on its tag. */
+    public static boolean founds(Decision decision) {
+        return decision instanceof WritePeersFile && decision.reason().rule() == Rule.FORM_NEW_CLUSTER;
+    }
+
+    public Optional<WriteTag> tagBefore(Decision decision) {
+        if (observation.tagRefusal().isPresent()) {
+            return Optional.empty();
+        }
+        return announcement(decision)
+                .map(tag -> new WriteTag(tag, decision.reason()))
+                .or(() -> ofServingCluster(decision));
+    }
+
+    /** Returns the id under which the tag announces the cluster that this decision forms. */
+    public Optional<ClusterId> foundedBy(Decision decision) {
+        return announcement(decision)
+                .or(() -> announced().filter(any -> founds(decision)))
+                .map(tag -> ClusterId.parseHex(tag.cluster()));
+    }
+
+    /** Returns the tag that announces a cluster, unless the operator has given that cluster up. Operators may know a first cluster by another id. */
+    Optional<ClusterTag> announced() {
+        return observation
+                .group()
+                .writtenTag()
+                .filter(tag -> tag.forming() && tag.restore().isEmpty())
+                .filter(tag -> tag.namesOnlyFounders()
+                        ? policy.bootstrap().givenUp().isEmpty()
+                        : !policy.givesUp(tag.cluster()));
+    }
+
+    /** Returns the cluster that the new one replaces. */
+    Optional<String> predecessor() {
+        return announced()
+                .map(ClusterTag::predecessor)
+                .orElseGet(() -> policy.bootstrap().givenUp());
+    }
+
+    /**
+     * Returns the tagged cluster if {@code --force-empty-cluster} names no cluster. That form of the flag applies to this node only, and leaves the
+     * tag as it is: the flag may have been forgotten in a unit, and must not make other nodes set their data aside.
+     */
+    Optional<String> overruledCluster() {
+        return observation
+                .tag()
+                .filter(it -> !it.forming() && policy.bootstrap().overrulesTag())
+                .map(ClusterTag::cluster);
+    }
+
+    /** Returns the id that announces these founders. It depends on their instance ids, even if the peers file has no token. */
+    ClusterId idOf(List<InitialCluster.Entry> founders) {
+        return InitialClusterBuilder.idOf(InitialClusterBuilder.toForm(founders, observation, policy, predecessor()));
+    }
+
+    private Optional<ClusterTag> announcement(Decision decision) {
+        boolean stays = policy.bootstrap().overrulesTag()
+                ? overruledCluster().isPresent()
+                : announced().isPresent();
+        if (!(decision instanceof WritePeersFile write) || !founds(decision) || stays) {
+            return Optional.empty();
+        }
+        ClusterId id = idOf(write.content().entries());
+        ClusterTag tag = predecessor()
+                .map(old ->
+                        observation.tag().orElseGet(() -> ClusterTag.parse(old)).formingInstead(id, old))
+                .orElseGet(() -> ClusterTag.ofFounders(id));
+        return Optional.of(tag).filter(any -> announced().stream().noneMatch(it -> it.names(id)));
+    }
+
+    /** Returns the decision, or a refusal if it would form a cluster that the tag cannot announce. */
+    Decision requireAnnouncement(Decision decision) {
+        ClusterTag tag = announcement(decision).orElse(null);
+        if (tag != null && !tag.isReadable()) {
+            return new Decision.Refuse(
+                    "give --force-empty-cluster the id of the lost cluster",
+                    Rule.FORM_NEW_CLUSTER.because("no node could read a tag that names "
+                            + ObservationText.quoted(predecessor().orElse(""))));
+        }
+        if (tag == null
+                || observation.tagRefusal().isEmpty()
+                || policy.bootstrap().overrulesTag()) {
+            return decision;
+        }
+        return new Decision.Refuse(
+                Fix.of(ObservationText.toAllowTag(observation.tagRefusal().get()))
+                        .then(
+                                "the role needs autoscaling:CreateOrUpdateTags. Or set the group's tag (group.cluster-tag) to \""
+                                        + tag + "\"")
+                        .then(
+                                "to form the cluster without a tag, run one-shot mode with --force-empty-cluster on each node"),
+                Rule.FORM_NEW_CLUSTER.because(
+                        "a cluster forms only after the group's tag announces it, because later nodes could otherwise form an empty cluster in its place"));
+    }
+
+    /** Periodic mode has the rule {@code tag-group} instead. A node with other data tags only a cluster beside which that data is refused. */
+    private Optional<WriteTag> ofServingCluster(Decision decision) {
+        if (policy.periodic().isPresent()
+                || policy.role() == DecisionPolicy.Role.PROXY
+                || decision instanceof WriteTag) {
+            return Optional.empty();
+        }
+        Optional<ClusterTag> before = observation.tag();
+        return observation
+                .clusters()
+                .serving()
+                .filter(id -> before.stream()
+                        .allMatch(it -> it.forming() && it.restore().isEmpty() && !it.replaces(id)))
+                .filter(id -> !policy.givesUp(id.toString())
+                        && ClusterFinder.clustersOfTheGroup(observation).equals(Set.of(id)))
+                .filter(id -> observation.dataDirectory().cluster().stream().allMatch(id::equals)
+                        || SecondClusterRules.isBesideGroupsCluster(observation, policy))
+                .map(id -> new WriteTag(
+                        before.map(it -> it.served(id)).orElseGet(() -> ClusterTag.of(id)),
+                        Rule.TAG_GROUP.because("the cluster has quorum, and no tag of the group names it yet")));
+    }
+}

@@ -1,0 +1,167 @@
+package io.etcdaws.it.membership;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.etcdaws.it.LabGroup;
+import io.etcdaws.it.LabNode;
+import io.etcdaws.it.Processes;
+import io.etcdaws.it.Processes.Result;
+import io.etcdaws.it.WholeProgramTest;
+import io.etcdaws.platform.ExitCode;
+import io.etcdaws.sandbox.aws.EmulatedOutage;
+import java.nio.file.Files;
+import java.util.List;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A group runs only one-shot mode, so no process sees its new cluster serve. */
+@Tag("founders")
+class FoundersIT extends WholeProgramTest {
+    private static final String TAG = "etcd-aws:cluster-id";
+    private static final int REFUSED = ExitCode.REFUSED.code();
+
+    /** All nodes decide before any etcd starts, as in a new group. */
+    private static void formAndWrite(List<LabNode> founders) {
+        founders.forEach(LabNode::onceSucceeds);
+        founders.forEach(LabNode::startEtcd);
+        LabGroup.awaitHealthy(founders);
+        founders.get(0).etcdctl("put", "key", "kept").succeeded();
+    }
+
+    private static Result assertFormsNothing(LabNode node) {
+        Result waited = node.run("--once", "--timeout", "8s");
+        assertEnds(REFUSED, "the group has begun to form cluster", waited);
+        return waited;
+    }
+
+    private static String valueOn(LabNode node) {
+        return node.etcdctl("get", "key", "--print-value-only").succeeded().strip();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void twoReplacementsFormNoEmptyClusterWhileTheThirdReboots(boolean sameAddresses) {
+        LabGroup group = groupOf(3);
+        formAndWrite(group.nodes());
+        group.node(2).killEtcd();
+        group.node(0).terminate();
+        group.node(1).terminate();
+
+        for (LabNode old : List.of(group.node(0), group.node(1))) {
+            LabNode replacement = sameAddresses ? group.launchAt(old.address()) : group.launch();
+            assertFalse(Files.exists(replacement.peersFile()));
+        }
+
+        for (LabNode replacement : List.of(group.node(3), group.node(4))) {
+            assertFormsNothing(replacement);
+            assertFalse(Files.exists(replacement.peersFile()));
+        }
+        group.node(2).onceSucceeds();
+    }
+
+    @Test
+    void foundersThatHaveLostTheirDataDoNotFormItAgainAndTheAdviceGivesItUp() {
+        LabGroup group = groupOf(3);
+        group.nodes().forEach(LabNode::knowingItsData);
+        formAndWrite(group.nodes());
+        group.nodes().forEach(LabNode::killEtcd);
+        LabNode withoutDirectory = group.node(0);
+        LabNode withoutMember = group.node(1);
+        withoutDirectory.wipeData();
+        Processes.run("rm -r " + withoutMember.dataDirectory().resolve("member"));
+
+        assertFormsNothing(withoutDirectory);
+        String advice = assertFormsNothing(withoutMember)
+                .stderr()
+                .replaceFirst("(?s).*etcd-aws (--once --force-empty-cluster \\w+).*", "$1");
+
+        withoutDirectory.run(advice.split(" ", -1)).succeeded();
+        withoutDirectory.startEtcd();
+        withoutMember.decideAndStartEtcd();
+        LabGroup.awaitHealthy(List.of(withoutDirectory, withoutMember));
+        assertEquals("", valueOn(withoutMember));
+        assertEnds(REFUSED, "beside the group's cluster", group.node(2).run("--once"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aGroupFormsIfOneFounderRebootsFirstAndAnotherNeverBoots(boolean seesData) {
+        LabGroup group = groupOf(3);
+        List<LabNode> founders = List.copyOf(group.nodes());
+        List<LabNode> booting = founders.subList(0, 2);
+        if (seesData) {
+            booting.forEach(LabNode::knowingItsData);
+        }
+        LabNode first = group.node(0);
+        first.onceSucceeds();
+        assertTrue(
+                group.cloud().tags().getOrDefault(TAG, "").startsWith("forming "),
+                group.cloud().tags()::toString);
+        assertEquals(LabGroup.newClusterFile(first, founders), first.peers());
+        group.node(2).terminate();
+        LabNode replacement = group.launch();
+
+        first.decideAndStartEtcd();
+        assertEquals(LabGroup.newClusterFile(first, founders), first.peers());
+        Awaitility.await("the peer port")
+                .untilAsserted(() -> Processes.run("curl -sSf " + first.peerUrl() + "/members"));
+        first.killEtcd();
+        first.decideAndStartEtcd();
+        group.node(1).decideAndStartEtcd();
+        LabGroup.awaitHealthy(booting);
+        replacement.with("ETCD_AWS_MEMBERSHIP_REMOVE_AFTER", "2s").decideAndStartEtcd();
+
+        LabGroup.awaitMembers(List.of(first, group.node(1), replacement));
+        assertEquals(LabGroup.clusterId(first), group.cloud().tags().get(TAG));
+    }
+
+    @Test
+    void aNodeThatJoinsTagsAClusterWithoutATag() {
+        LabGroup group = groupOf(1).serving();
+
+        group.launch().onceSucceeds();
+
+        assertEquals(LabGroup.clusterId(group.node(0)), group.cloud().tags().get(TAG));
+    }
+
+    @Test
+    void withoutThePermissionOnlyTheFlagFormsAClusterAndNodesStillStartAndJoin() {
+        LabGroup group = groupOf(1);
+        group.aws()
+                .failApis(action -> action.equals("CreateOrUpdateTags") ? EmulatedOutage.DENIED : EmulatedOutage.NONE);
+        LabNode first = group.node(0).knowingItsData();
+
+        Result refused = first.run("--once");
+        assertEnds(REFUSED, "autoscaling:CreateOrUpdateTags", refused);
+        assertEnds(REFUSED, "--force-empty-cluster", refused);
+        assertFalse(Files.exists(first.peersFile()));
+
+        first.decideAndStartEtcd("--force-empty-cluster");
+        LabGroup.awaitHealthy(List.of(first));
+        first.killEtcd();
+        first.decideAndStartEtcd();
+        LabGroup.awaitHealthy(List.of(first));
+        LabNode second = group.launch();
+        second.decideAndStartEtcd();
+        Awaitility.await("the learner").until(() -> LabGroup.members(first).containsValue("learner " + second.id()));
+        assertFalse(group.cloud().tags().containsKey(TAG));
+    }
+
+    @Test
+    void theAdvisedTagFormsAClusterWithoutThePermission() {
+        LabGroup group = groupOf(1);
+        group.aws()
+                .failApis(action -> action.equals("CreateOrUpdateTags") ? EmulatedOutage.DENIED : EmulatedOutage.NONE);
+        LabNode node = group.node(0);
+
+        group.cloud().tag(TAG, node.run("--once").stderr().replaceFirst("(?s).*\"(forming \\w+)\".*", "$1"));
+
+        node.decideAndStartEtcd();
+        LabGroup.awaitHealthy(List.of(node));
+    }
+}

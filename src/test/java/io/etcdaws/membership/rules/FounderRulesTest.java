@@ -1,0 +1,114 @@
+package io.etcdaws.membership.rules;
+
+import static io.etcdaws.membership.rules.Decisions.assertDecides;
+import static io.etcdaws.membership.rules.Decisions.assertFile;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.etcdaws.membership.rules.decision.Decision;
+import io.etcdaws.model.EarlierStart;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.etcd.StartNote;
+import io.etcdaws.platform.config.Defaults;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class FounderRulesTest {
+    private static final String RULE = "form-new-cluster";
+    private static final String BEGUN = "has begun to form cluster";
+
+    private static Scene stopped(String self, String instances) {
+        return Scene.of(self)
+                .nodes(Stream.of(instances.split(" "))
+                        .map(it -> it + " not-serving")
+                        .toArray(String[]::new));
+    }
+
+    private static String tagBefore(Scene scene) {
+        return new GroupTagRules(scene.observation(), scene.policy())
+                .tagBefore(scene.decide())
+                .map(it -> it.tag().toString())
+                .orElse("none");
+    }
+
+    private static String announcement() {
+        return tagBefore(stopped("a", "a b c"));
+    }
+
+    @Test
+    void theTagAnnouncesAClusterOnceAndNamesTheOneThatItReplaces() {
+        assertTrue(announcement().matches("forming [0-9a-f]+"), announcement());
+        assertEquals("none", tagBefore(stopped("b", "a b c").tag(announcement())));
+        assertEquals(
+                "forming f277d8757b7224cc replaces c1",
+                tagBefore(stopped("a", "a b c").tag("c1").set("force-empty-cluster", "c1")));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"b, a b c, true", "b, a b c d, true", "d, a b c d, false", "d, c d e, false", "c, c d e, false"})
+    void onlyAFounderFormsTheAnnouncedCluster(String self, String instances, boolean forms) {
+        Scene scene = stopped(self, instances).tag(announcement());
+        if (forms) {
+            assertFile("a b c", scene);
+        } else {
+            assertDecides(RULE, "wait until safe", BEGUN, scene);
+        }
+    }
+
+    @Test
+    void aFlagThatHasGivenUpAClusterDoesNotGiveUpItsReplacement() {
+        Scene scene = stopped("a", "a b c").tag("forming c2 replaces c1").set("force-empty-cluster", "c1");
+
+        assertDecides(RULE, "wait until safe", "--force-empty-cluster c2", scene);
+        assertTrue(tagBefore(scene.set("force-empty-cluster", "c2")).endsWith(" replaces c2 c1"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "empty, true, false, write new",
+        "empty, false, true, wait until safe",
+        "unknown, true, true, write new",
+        "unknown, true, false, write existing",
+        "unknown, false, true, write existing"
+    })
+    void aFounderStartsAgainOnlyIfItsEtcdHasNotRun(String data, boolean untouched, boolean recent, String decided) {
+        Scene scene = stopped("a", "a b c").tag(announcement()).data(data).set("peers-file", "true");
+        var founding = new EarlierStart.Founding(new StartNote(Optional.empty(), "", "note"), untouched, recent);
+        Observation seen = Defaults.of(scene.observation())
+                .with("files.earlier.founding", Optional.of(founding))
+                .build();
+
+        assertEquals(decided, Decisions.kind(Decider.decide(seen, scene.policy())));
+    }
+
+    @Test
+    void aRefusedTagStopsANewClusterButNoJoin() {
+        assertDecides(
+                RULE,
+                "refuse",
+                "autoscaling:CreateOrUpdateTags",
+                stopped("a", "a").set("tag-refused", "1s"));
+        Scene joins = Scene.of("b").nodes("a leader", "b not-serving").set("tag-refused", "1s");
+        assertInstanceOf(Decision.ChangeMembership.class, joins.decide());
+        assertEquals("none", tagBefore(joins));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "'', empty, c1",
+        "forming f0, empty, c1",
+        "forming c1 replaces c0, empty, c1 replaces c0",
+        "forming c2 replaces c1, empty, none",
+        "c2, empty, none",
+        "'', member 9 of c9 written-on b, none"
+    })
+    void oneShotModeTagsTheClusterThatServesUnlessAnotherMayBeTheGroups(String tag, String data, String written) {
+        Scene scene = Scene.of("b").nodes("a leader", "b not-serving").data(data);
+
+        assertEquals(written, tagBefore(tag.isEmpty() ? scene : scene.tag(tag)));
+    }
+}
