@@ -117,6 +117,8 @@ def body_of(template: str, values: dict[str, str]) -> str:
             part.pop("Condition", None)
     if bucket := loaded["Resources"].get("SnapshotBucket"):  # moto takes a kept number for a change, and cannot update a bucket without a name
         del bucket["Properties"]["LifecycleConfiguration"]
+    if key := loaded["Resources"].get("SnapshotKey"):  # moto expects the tags in the form of the KMS API
+        del key["Properties"]["Tags"]
     loaded.pop("Conditions", None)
     loaded.pop("Rules", None)
     for number, name in enumerate(("PrivateSubnetA", "PrivateSubnetB", "PrivateSubnetC", "PublicSubnet")):

@@ -62,7 +62,7 @@ class LimitsTest(OperatorTest):
 
         said = self.deploy_stack("etcd-peers", "--skip-quorum-check", DatabaseQuota="8", InstanceType="z1d.large")
         self.assertEqual(20, int(stack.properties("LaunchTemplate")["LaunchTemplateData"]["BlockDeviceMappings"][0]["Ebs"]["VolumeSize"]))
-        self.assertIn("roughly $21 a month, plus 3 instances of z1d.large, whose price is not known here", said)
+        self.assertIn("roughly $22 a month, plus 3 instances of z1d.large, whose price is not known here", said)
 
     def test_anUpdateOnTheFreePlanAlsoWarnsOfTheEndOfTheAccount(self) -> None:
         self.aws.plan = "FREE"

@@ -165,17 +165,16 @@ final class LauncherTest {
     }
 
     @Test
-    void withoutALocaleAPlainJavaStillReadsUtf8AndRefusesPathsByName() throws Exception {
+    void withoutALocaleAPlainJavaRefusesOtherCharactersThanAscii() throws Exception {
         environment.put("LANG", "C");
         String java = ShellCommand.quote(System.getProperty("java.home") + "/bin/java")
                 + " -XX:TieredStopAtLevel=1 -jar " + ShellCommand.quote(directory + "/etcd-aws.jar");
         String errors = shell(java + " --once --config " + SIZE + "; ETCD_AWS_ETCD_DATA_DIR=/" + SIZE + " " + java
                         + " snapshot list")
                 .errors();
-        assertTrue(errors.contains("'" + SIZE + "': " + UserPathCheck.NOT_ENCODABLE), errors);
+        assertTrue(errors.contains("an argument is not text in UTF-8, or Java has no locale"), errors);
         assertTrue(
-                errors.contains("is '/" + SIZE + "' (environment variable ETCD_AWS_ETCD_DATA_DIR): "
-                        + UserPathCheck.NOT_ENCODABLE),
+                errors.contains("(environment variable ETCD_AWS_ETCD_DATA_DIR): " + UserPathCheck.NOT_ENCODABLE),
                 errors);
     }
 

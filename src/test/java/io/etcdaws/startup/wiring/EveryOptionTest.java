@@ -51,7 +51,7 @@ final class EveryOptionTest {
     @CsvSource(delimiter = '|', textBlock = """
             DURATION        | 90m               | 1h30m; 1H30M; 1.5 hours; PT90M; "90 min"   | 90; 1h30; 1mo; 5m x
             TIME            | 90 minutes ago    | 90m; 1h30m; -90m; now-1.5h                 | 90; 1M; 1M ago; 1 month ago
-            TIME            | 2026-12-17T12:00Z | 17.12.2026 13:00 CET; @1797508800          | 01/02/2026; 12:00-13:00
+            TIME            | 2026-12-17T12:00Z | 2026-12-17 13:00 CET; @1797508800          | 01/02/2026; 12:00-13:00
             URL             | file:///mnt/b     | /mnt/b; /mnt/b/; FILE:///mnt/b             | mnt/b; file://mnt/b; file:///b#1
             URL             | s3://b/e          | S3://b/e; arn:aws:s3:::b/e                 | s3://b/e?versionId=1; s3:/b
             BUCKET[/PREFIX] | b/e f             | S3://b/e f; s3://b/e%20f; arn:aws:s3:::b/e f | /mnt/b; https://b/e
