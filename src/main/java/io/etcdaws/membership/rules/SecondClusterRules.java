@@ -77,7 +77,7 @@ public final class SecondClusterRules {
                     .unlessTried(facts, "the data has etcd's default ids, which another instance may have, too");
         }
         if (tag.isPresent() || !facts.earlier().listsOthers() || !BootstrapIdCalculator.isSoleFounder(own)) {
-            return StartVerdict.ALLOWS;
+            return StartVerdict.allows();
         }
         // Only the tag shows that the data is not from a restore by hand. After a failed start, the round asks for it.
         Need need = facts.group().isPresent() || facts.earlier().failed() ? Need.PEERS_IF_POSSIBLE : Need.TAG_PATIENTLY;

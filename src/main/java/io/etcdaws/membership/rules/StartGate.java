@@ -63,7 +63,7 @@ public record StartGate(StartFacts facts, DecisionPolicy policy) {
         }
         return facts.group().filter(group -> group.desiredCapacity() == 0).isPresent()
                 ? Need.PEERS_IF_POSSIBLE.unlessTried(facts, "the group shuts down")
-                : StartVerdict.ALLOWS;
+                : StartVerdict.allows();
     }
 
     /** Returns the verdict on a start with the data on this node: the first objection of a guard, or else the most urgent need. */
@@ -79,13 +79,13 @@ public record StartGate(StartFacts facts, DecisionPolicy policy) {
                 .or(() -> verdicts.stream()
                         .flatMap(verdict -> verdict instanceof Needs needs ? Stream.of(needs) : Stream.empty())
                         .min(Comparator.comparing(Needs::need)))
-                .orElse(StartVerdict.ALLOWS);
+                .orElse(StartVerdict.allows());
     }
 
     /** Decides about a start with the data on this node. Returns empty if that takes a whole round. */
     public Optional<Decision> decide() {
         StartVerdict verdict = judge();
-        return verdict.equals(StartVerdict.ALLOWS) && facts.data().holdsData()
+        return verdict.equals(StartVerdict.allows()) && facts.data().holdsData()
                 ? StartWithOwnDataRules.decide(facts, policy)
                 : verdict.objection();
     }

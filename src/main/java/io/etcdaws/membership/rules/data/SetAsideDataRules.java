@@ -55,7 +55,7 @@ public record SetAsideDataRules(Identity own, Observation observation, DecisionP
         }
         return facts.tag().filter(tag -> mayReplace(tag, data)).isPresent()
                 ? Need.PEERS.unlessTried(facts, "by the group's tag, the cluster of this data may have been replaced")
-                : StartVerdict.ALLOWS;
+                : StartVerdict.allows();
     }
 
     public static boolean isGivenUp(DataDirectory data, DecisionPolicy policy) {

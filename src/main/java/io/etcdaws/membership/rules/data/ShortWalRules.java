@@ -30,7 +30,7 @@ public final class ShortWalRules {
     public static StartVerdict guard(StartFacts facts) {
         DataDirectory data = facts.data();
         if (data.flaw().isEmpty() || !data.examination().shortLog()) {
-            return StartVerdict.ALLOWS;
+            return StartVerdict.allows();
         }
         if (facts.seen().isEmpty()) {
             return Need.PEERS.unlessTried(facts, "the write-ahead log is short, so the other voters must have quorum");
@@ -38,7 +38,7 @@ public final class ShortWalRules {
         Flaw flaw = data.flaw().get();
         Observation observation = facts.seen().get();
         return mayStart(flaw, observation)
-                ? StartVerdict.ALLOWS
+                ? StartVerdict.allows()
                 : new StartVerdict.Forbids(Decision.Wait.untilSafe(
                         MissingQuorumAdvice.isAlone(observation) ? "a restore" : "the other members to have a quorum",
                         fix(observation),

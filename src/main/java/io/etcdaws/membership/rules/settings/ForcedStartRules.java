@@ -70,7 +70,7 @@ public final class ForcedStartRules {
         StartNote note =
                 noteAbout(start, facts.data()).filter(any -> mayBeUnread(start)).orElse(null);
         if (note == null) {
-            return StartVerdict.ALLOWS;
+            return StartVerdict.allows();
         }
         String why =
                 "this node has seen --force-new-cluster among etcd's options while other voters worked, and cannot read whether it is gone: "

@@ -36,10 +36,11 @@ public record HarmfulStartRules(Observation observation, DecisionPolicy policy) 
         boolean starts = (policy.periodic().isEmpty() || facts.data().isEmpty())
                 && facts.seen().stream().noneMatch(seen -> ForcedStartRules.runs(seen.ownEtcd()));
         if (!adds && !starts) {
-            return StartVerdict.ALLOWS;
+            return StartVerdict.allows();
         }
         StartVerdict forced = ForcedStartRules.guard(facts);
-        if (!forced.equals(StartVerdict.ALLOWS) || (facts.data().holdsData() && !mayOutgrowQuota(facts.nextStart()))) {
+        if (!forced.equals(StartVerdict.allows())
+                || (facts.data().holdsData() && !mayOutgrowQuota(facts.nextStart()))) {
             return forced;
         }
         return facts.seen()

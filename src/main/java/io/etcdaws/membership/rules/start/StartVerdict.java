@@ -6,7 +6,9 @@ import java.util.Optional;
 
 /** What a guard says about a start of etcd. */
 public sealed interface StartVerdict {
-    StartVerdict ALLOWS = new Allows();
+    static StartVerdict allows() {
+        return new Allows();
+    }
 
     record Allows() implements StartVerdict {}
 
@@ -39,12 +41,12 @@ public sealed interface StartVerdict {
 
         /** Returns this need, or allows the start if the node has already tried to meet it. */
         public StartVerdict unlessTried(StartFacts facts, String why) {
-            return this != PEERS && facts.hasAsked(stage) ? ALLOWS : new Needs(this, why);
+            return this != PEERS && facts.hasAsked(stage) ? allows() : new Needs(this, why);
         }
     }
 
     static StartVerdict of(Optional<? extends Decision> objection) {
-        return objection.<StartVerdict>map(Forbids::new).orElse(ALLOWS);
+        return objection.<StartVerdict>map(Forbids::new).orElse(allows());
     }
 
     default Optional<Decision> objection() {

@@ -105,7 +105,7 @@ class ForcedStartRulesTest {
                 .objection()
                 .isPresent());
         assertEquals(
-                StartVerdict.ALLOWS,
+                StartVerdict.allows(),
                 ForcedStartRules.guard(StartFacts.of(
                         stopped(STALLED, FORCE, "c1").data("empty").observation())));
     }
