@@ -147,7 +147,7 @@ class ClusterCapabilitiesIT extends SharedGroupTest {
         Awaitility.await("the metric Ready of a node that only leaves").until(() -> {
             String page =
                     EtcdGateway.management(leaving, "/metrics").orElseThrow().body();
-            return AlarmMetrics.of(false, page, "", Instant.EPOCH).get("Ready") == 1;
+            return AlarmMetrics.of(false, page, "", Instant.EPOCH).getOrDefault("Ready", 0L) == 1;
         });
     }
 }

@@ -1,7 +1,6 @@
 package io.etcdaws.it.maintenance;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertLinesMatch;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.it.EtcdGateway;
@@ -36,7 +35,7 @@ class UpgradeIT extends WholeProgramTest {
         List<String> token = install(
                 Release.last(), groupOf(3), List.of(LabNode::upgrade, node -> node.withRelease(Release.last())));
 
-        assertLinesMatch(List.of("ETCD_INITIAL_CLUSTER_TOKEN=etcd-cluster-[0-9a-f]+"), token);
+        assertEquals(List.of(), token, "the plain peers file keeps its three variables");
     }
 
     /** Makes each installation on one node after another. Returns the token lines that all peers files had throughout. */

@@ -2,6 +2,7 @@ package io.etcdaws.it.membership;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.it.EtcdGateway;
 import io.etcdaws.it.LabGroup;
@@ -39,9 +40,9 @@ class LargeMetricsIT extends WholeProgramTest {
                         .getAsString())
                 .toList();
         Awaitility.await("their metrics").until(() -> EtcdGateway.sizeOfMetrics(voter) > before + AT_ONCE * 1_500);
-        learners.forEach(id -> EtcdGateway.ask(voter, "cluster/member/remove", Map.of("ID", id), REQUEST)
+        learners.forEach(id -> assertTrue(EtcdGateway.ask(voter, "cluster/member/remove", Map.of("ID", id), REQUEST)
                 .join()
-                .orElseThrow());
+                .isPresent()));
     }
 
     @Test

@@ -22,7 +22,8 @@ public final class QuorumRules {
     public static boolean allowsForced(MembershipChange change, ClusterView view) {
         // No other voter has to connect to a learner or to a sole voter, so their addresses do not matter yet.
         boolean leavesOne = view.votersAfter(change) == 1;
-        return view.marginAfter(change, it -> it.learner() || leavesOne ? view.healthy(it) : view.isReachable(it)) >= 0;
+        return view.marginAfter(change, it -> (it.learner() || leavesOne) ? view.healthy(it) : view.isReachable(it))
+                >= 0;
     }
 
     /**
