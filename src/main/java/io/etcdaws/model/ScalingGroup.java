@@ -8,6 +8,7 @@ import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.tag.BackupLocationsTag;
+import io.etcdaws.model.tag.FoundersTag;
 import io.etcdaws.model.tag.OperatorPause;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -33,6 +34,7 @@ public record ScalingGroup(
         Map<InstanceId, Integer> weights,
         Optional<OperatorPause> lastPause,
         BackupLocationsTag backups,
+        FoundersTag founders,
         TagKeys tagKeys,
         Set<ScalingProcess> suspended) {
     /**
@@ -78,6 +80,7 @@ public record ScalingGroup(
                 Map.of(),
                 Optional.empty(),
                 BackupLocationsTag.NONE,
+                FoundersTag.NONE,
                 TagKeys.DEFAULT,
                 Set.of());
     }
@@ -89,12 +92,21 @@ public record ScalingGroup(
 
     public ScalingGroup withInstances(List<Instance> others) {
         return new ScalingGroup(
-                name, desiredCapacity, others, writtenTag, weights, lastPause, backups, tagKeys, suspended);
+                name, desiredCapacity, others, writtenTag, weights, lastPause, backups, founders, tagKeys, suspended);
     }
 
     ScalingGroup withTag(ClusterTag other) {
         return new ScalingGroup(
-                name, desiredCapacity, instances, Optional.of(other), weights, lastPause, backups, tagKeys, suspended);
+                name,
+                desiredCapacity,
+                instances,
+                Optional.of(other),
+                weights,
+                lastPause,
+                backups,
+                founders,
+                tagKeys,
+                suspended);
     }
 
     /**

@@ -6,6 +6,7 @@ import io.etcdaws.membership.rules.Lines;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.tag.BackupLocationsTag;
+import io.etcdaws.model.tag.FoundersTag;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -53,6 +54,7 @@ class ScalingGroupTest {
                 weights,
                 Optional.empty(),
                 BackupLocationsTag.NONE,
+                FoundersTag.NONE,
                 ScalingGroup.TagKeys.DEFAULT,
                 Set.of());
 

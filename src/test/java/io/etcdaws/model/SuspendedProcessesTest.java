@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.etcdaws.membership.rules.Lines;
 import io.etcdaws.model.aws.ScalingProcess;
 import io.etcdaws.model.tag.BackupLocationsTag;
+import io.etcdaws.model.tag.FoundersTag;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -39,6 +40,7 @@ class SuspendedProcessesTest {
                 Map.of(),
                 Optional.empty(),
                 BackupLocationsTag.NONE,
+                FoundersTag.NONE,
                 ScalingGroup.TagKeys.DEFAULT,
                 Stream.of(suspended.split(" ", -1))
                         .flatMap(it -> ScalingProcess.named(it).stream())

@@ -137,8 +137,9 @@ public final class Recovery {
         }
         boolean down = world.leader().isEmpty();
         return Excuse.FOUNDERS_GONE
-                .when(down && (initialClusterCannotForm() || announcedFounderIsGone()))
+                .when(down && initialClusterCannotForm())
                 .or(() -> Excuse.MAJORITY_LOST.when(dataWereLost()))
+                .or(() -> Excuse.FOUNDERS_GONE.when(down && foundersLackQuorum()))
                 .or(() -> Excuse.SHORT_LOG.when(down && quorumNeedsShortLog()))
                 .or(() -> Excuse.OUTSIDE_THE_GROUP.when(learnerServesOutside() || allOutside()))
                 .or(() -> Excuse.LISTED_AS_UNSTARTED.when(listsMemberAsUnstarted()))
@@ -380,9 +381,13 @@ public final class Recovery {
                 || !waiting.stream().allMatch(this::canStillForm);
     }
 
-    /** The tag has only the id of the announced cluster, and no other instance may take a founder's place. */
-    private boolean announcedFounderIsGone() {
-        return !world.aws.group().expected().stream().map(Instance::id).toList().containsAll(world.aws.announcedTo);
+    /** No other instance may take the place of a founder, because the announced cluster may have served. */
+    private boolean foundersLackQuorum() {
+        List<InstanceId> founders = world.aws.announcedTo;
+        long left = world.aws.group().expected().stream()
+                .filter(instance -> founders.contains(instance.id()))
+                .count();
+        return !founders.isEmpty() && left < ClusterView.quorumOf(founders.size());
     }
 
     private boolean canStillForm(DataDisk disk) {

@@ -16,6 +16,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Groups with one-shot mode alone, and machines on which a local read fails, is slow, or is cut short. */
@@ -37,6 +38,30 @@ class StartGateSimulationTest {
                 .assertAlwaysReaches(3, "its etcd leads", loss.name(), "has begun to form cluster");
 
         assertNoExcuse(lines, "MAJORITY_LOST");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3, 1, HOOKS", "3, 1, ONE_SHOT", "5, 2, HOOKS"})
+    void aQuorumOfTheFoundersFormsTheAnnouncedCluster(int nodes, int lost, Option option) {
+        assertNoExcuse(KeptSchedule.of(1, nodes, Version.V3_5, 60_000, option)
+                .at(4_000, Kind.TERMINATE_FOUNDERS, 0, lost)
+                .assertAlwaysReaches(
+                        2,
+                        "EC2 terminates the founders",
+                        "its etcd leads",
+                        "i-0000000" + (nodes + lost) + " +its etcd serves"));
+    }
+
+    @Test
+    void aMinorityOfTheFoundersFormsNoCluster() {
+        List<String> lines = KeptSchedule.of(1, 3, Version.V3_5, 60_000)
+                .at(4_000, Kind.TERMINATE_FOUNDERS, 0, 2)
+                .assertAlwaysReaches(
+                        2, "EC2 terminates the founders", "has begun to form cluster", "EXCUSED FOUNDERS_GONE");
+
+        assertEquals(
+                List.of(),
+                lines.stream().filter(it -> it.contains("its etcd leads")).toList());
     }
 
     @ParameterizedTest

@@ -290,6 +290,8 @@ public record Step(long at, Kind kind, int who, int amount) {
         REPLACE_BESIDE_REBOOT,
         /** The same, but the other machines only lose their data directories. */
         WIPE_BESIDE_REBOOT,
+        /** EC2 terminates that many founders as soon as the tag announces their cluster, beginning with the one that wrote the tag. */
+        TERMINATE_FOUNDERS,
         /** All other machines reboot, and take that many seconds to start etcd. */
         REBOOT_OTHERS,
         /** Like {@link #ROLL_BACK_NEEDED_DISK}, but the machine gets a new volume from a snapshot, with the program's notes of that time. */

@@ -7,6 +7,8 @@ import io.etcdaws.membership.rules.decision.Decision.WriteTag;
 import io.etcdaws.model.ActionResults.TagRefusal;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.ObservationText;
+import io.etcdaws.model.aws.LocalNode;
+import io.etcdaws.model.tag.FoundersTag;
 import io.etcdaws.platform.aws.AwsCallException;
 import io.etcdaws.platform.aws.GroupActions;
 import java.util.Optional;
@@ -80,16 +82,29 @@ final class GroupTagger extends AbstractBehavior<GroupTagger.Command> {
     }
 
     private Behavior<Command> write(Tag request) {
-        Observation seen = request.seen();
+        LocalNode self = request.seen().self();
+        String name = request.seen().group().name();
+        String tag = request.decision().tag().toString();
         getContext()
                 .pipeToSelf(
-                        group.record(
-                                seen.self(),
-                                seen.group().name(),
-                                request.decision().tag().toString()),
+                        request.decision()
+                                .founders()
+                                .map(founders -> group.announce(self, name, tag, founders))
+                                .orElseGet(() -> group.record(self, name, tag)),
                         (done, failure) ->
                                 failure == null ? new Tagged(request, done) : new NotTagged(request, failure));
         return this;
+    }
+
+    /** A role may allow only the cluster's tag. That is enough while no founder is lost. */
+    private Behavior<Command> writeWithoutFounders(Tag request, AwsCallException why) {
+        log.warn(
+                "cannot write the tag {}, so a founder that is lost before etcd starts can keep the cluster from forming: {}",
+                FoundersTag.keyBeside(request.seen().group().tagKeys().own()),
+                why.getMessage());
+        WriteTag alone =
+                new WriteTag(request.decision().tag(), request.decision().reason());
+        return write(new Tag(alone, request.seen(), request.replyTo()));
     }
 
     private Behavior<Command> onTagged(Tagged tagged) {
@@ -101,6 +116,9 @@ final class GroupTagger extends AbstractBehavior<GroupTagger.Command> {
     }
 
     private Behavior<Command> onNotTagged(Tag request, AwsCallException why) {
+        if (request.decision().founders().isPresent() && !why.retryable()) {
+            return writeWithoutFounders(request, why);
+        }
         failures = failures.after(request.decision());
         request.replyTo()
                 .tell(failures.isRefusal(request.decision(), why.retryable()) ? refused(request, why) : postponed(why));

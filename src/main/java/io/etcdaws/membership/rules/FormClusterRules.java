@@ -103,12 +103,16 @@ public record FormClusterRules(Observation observation, DecisionPolicy policy) {
     /** A founder need not wait for the group, because the tag has fixed the initial cluster. */
     private Optional<Decision> formAnnouncedCluster() {
         return founders()
-                .flatMap(it -> it.findFounders()
-                        .map(this::form)
-                        .or(() -> policy.bootstrap().overrulesTag()
-                                ? Optional.empty()
-                                : Optional.of(awaitAnnounced(
-                                        it, "this instance is not one of its founders, or some of them are gone"))));
+                .flatMap(
+                        it -> it.findFounders()
+                                .map(this::form)
+                                .or(
+                                        () -> policy.bootstrap().overrulesTag()
+                                                ? Optional.empty()
+                                                : Optional.of(
+                                                        awaitAnnounced(
+                                                                it,
+                                                                "this instance is not one of its founders, or too few of them are left or known"))));
     }
 
     private Decision awaitAnnounced(FounderRules founders, String obstacle) {

@@ -8,6 +8,7 @@ import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.InitialCluster;
 import io.etcdaws.model.etcd.InitialCluster.Entry;
 import io.etcdaws.model.etcd.Member;
@@ -60,25 +61,24 @@ record FounderRules(ClusterTag announced, Observation observation, DecisionPolic
 
     /**
      * Returns the founders if this node is one of them, and enough of them are left for a quorum. The tag has only their id, so they are searched in
-     * this node's peers file, and among the instances of the group.
+     * the list beside the tag, in this node's peers file, and among the instances of the group.
      */
     Optional<List<Entry>> findFounders() {
         GroupTagRules tags = new GroupTagRules(observation, policy);
-        Entry own = new Entry(
-                observation.self().id().value(),
-                policy.peerUrl(observation.self().address()).text());
-        List<Entry> others = observation
+        Entry own = entry(observation.self().id(), observation.self().address());
+        List<Entry> listed = observation.group().founders().founders().stream()
+                .map(it -> entry(it.instance(), it.address()))
+                .toList();
+        Stream<Entry> present = observation
                 .otherInstances()
-                .flatMap(it ->
-                        it
-                                .address()
-                                .map(address -> new Entry(
-                                        it.id().value(), policy.peerUrl(address).text()))
-                                .stream())
+                .flatMap(it -> it.address().map(address -> entry(it.id(), address)).stream());
+        List<Entry> others = Stream.concat(present, listed.stream())
+                .filter(it -> !it.equals(own))
+                .distinct()
                 .limit(MOST_SEARCHED)
                 .toList();
         Stream<List<Entry>> known = Stream.concat(
-                Stream.of(InitialClusterBuilder.ofGroup(observation, policy)),
+                Stream.of(InitialClusterBuilder.ofGroup(observation, policy), listed),
                 observation.files().earlier().peersFile().map(InitialCluster::entries).stream());
         Stream<List<Entry>> subsets = IntStream.range(0, 1 << others.size())
                 .mapToObj(chosen -> Stream.concat(
@@ -91,6 +91,10 @@ record FounderRules(ClusterTag announced, Observation observation, DecisionPolic
                 .filter(founders -> founders.contains(own) && announced.names(tags.idOf(founders)))
                 .findFirst()
                 .filter(this::haveQuorum);
+    }
+
+    private Entry entry(InstanceId instance, HostAddress address) {
+        return new Entry(instance.value(), policy.peerUrl(address).text());
     }
 
     private boolean haveQuorum(List<Entry> founders) {

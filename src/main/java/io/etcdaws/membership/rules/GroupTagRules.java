@@ -13,6 +13,7 @@ import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.InitialCluster;
+import io.etcdaws.model.tag.FoundersTag;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -32,8 +33,11 @@ public record GroupTagRules(Observation observation, DecisionPolicy policy) {
         if (observation.tagRefusal().isPresent()) {
             return Optional.empty();
         }
+        Optional<FoundersTag> founders = decision instanceof WritePeersFile write
+                ? Optional.of(FoundersTag.of(write.content()))
+                : Optional.empty();
         return announcement(decision)
-                .map(tag -> new WriteTag(tag, decision.reason()))
+                .map(tag -> new WriteTag(tag, founders, decision.reason()))
                 .or(() -> ofServingCluster(decision));
     }
 

@@ -4,11 +4,14 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.etcdaws.model.aws.LifecycleTransition;
 import io.etcdaws.model.aws.LocalNode;
+import io.etcdaws.model.tag.FoundersTag;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
 import software.amazon.awssdk.awscore.AwsResponse;
 import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
@@ -39,17 +42,34 @@ public final class AwsGroupActions implements GroupActions {
     }
 
     @Override
+    public CompletionStage<String> announce(LocalNode node, String group, String tag, FoundersTag founders) {
+        String key = settings.group().clusterTagKey();
+        return write(
+                node,
+                group,
+                List.of(tag(group, key, tag), tag(group, FoundersTag.keyBeside(key), founders.toString())));
+    }
+
+    @Override
     public CompletionStage<String> setTag(LocalNode node, String group, String key, String value) {
-        Tag entry = Tag.builder()
+        return write(node, group, List.of(tag(group, key, value)));
+    }
+
+    private static Tag tag(String group, String key, String value) {
+        return Tag.builder()
                 .resourceType("auto-scaling-group")
                 .resourceId(group)
                 .key(key)
                 .value(value)
                 .propagateAtLaunch(false)
                 .build();
+    }
+
+    private CompletionStage<String> write(LocalNode node, String group, List<Tag> tags) {
+        String text = tags.stream().map(it -> it.key() + "=" + it.value()).collect(Collectors.joining(" and "));
         return autoScaling
-                .call(node, "autoscaling:CreateOrUpdateTags", client -> client.createOrUpdateTags(it -> it.tags(entry)))
-                .thenApply(done -> "tagged group " + group + " with " + key + "=" + value);
+                .call(node, "autoscaling:CreateOrUpdateTags", client -> client.createOrUpdateTags(it -> it.tags(tags)))
+                .thenApply(done -> "tagged group " + group + " with " + text);
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.etcdaws.platform.aws;
 
 import io.etcdaws.model.aws.LifecycleTransition;
 import io.etcdaws.model.aws.LocalNode;
+import io.etcdaws.model.tag.FoundersTag;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -11,6 +12,9 @@ import java.util.concurrent.CompletionStage;
 public interface GroupActions {
     /** Sets the group's tag with its cluster. */
     CompletionStage<String> record(LocalNode node, String group, String tag);
+
+    /** Sets that tag and the list of the cluster's founders in one call, so that they belong together. */
+    CompletionStage<String> announce(LocalNode node, String group, String tag, FoundersTag founders);
 
     /** Sets any tag of the group. */
     CompletionStage<String> setTag(LocalNode node, String group, String key, String value);

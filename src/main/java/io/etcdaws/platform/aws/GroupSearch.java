@@ -10,6 +10,7 @@ import io.etcdaws.model.aws.LifecycleState.Standing;
 import io.etcdaws.model.aws.LocalNode;
 import io.etcdaws.model.aws.ScalingProcess;
 import io.etcdaws.model.tag.BackupLocationsTag;
+import io.etcdaws.model.tag.FoundersTag;
 import io.etcdaws.model.tag.OperatorPause;
 import io.etcdaws.platform.aws.AwsCallException.Kind;
 import java.util.ArrayList;
@@ -187,6 +188,7 @@ record GroupSearch(
                 weighted,
                 OperatorPause.in(tags),
                 BackupLocationsTag.in(tags, settings.group().clusterTagKey()),
+                FoundersTag.in(tags, settings.group().clusterTagKey()),
                 ScalingGroup.TagKeys.in(tags, settings.group().clusterTagKey()),
                 group.suspendedProcesses().stream()
                         .flatMap(it -> ScalingProcess.named(it.processName()).stream())

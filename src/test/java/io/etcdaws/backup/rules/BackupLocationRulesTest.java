@@ -11,6 +11,7 @@ import io.etcdaws.model.PeerState;
 import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.tag.BackupLocationsTag;
+import io.etcdaws.model.tag.FoundersTag;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -36,6 +37,7 @@ class BackupLocationRulesTest {
                 Map.of(),
                 Optional.empty(),
                 tag(value),
+                FoundersTag.NONE,
                 ScalingGroup.TagKeys.DEFAULT,
                 Set.of());
         PeerState own = serves

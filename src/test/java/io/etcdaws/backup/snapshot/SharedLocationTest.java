@@ -24,6 +24,7 @@ import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.SnapshotId;
 import io.etcdaws.model.tag.BackupLocationsTag;
+import io.etcdaws.model.tag.FoundersTag;
 import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.aws.AwsCallException;
 import io.etcdaws.platform.etcd.MemberSnapshot;
@@ -249,6 +250,7 @@ class SharedLocationTest {
                 Map.of(),
                 Optional.empty(),
                 BackupLocationsTag.NONE,
+                FoundersTag.NONE,
                 ScalingGroup.TagKeys.in(tags, key),
                 Set.of());
     }

@@ -120,6 +120,28 @@ class FoundersIT extends WholeProgramTest {
         assertEquals(LabGroup.clusterId(first), group.cloud().tags().get(TAG));
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void twoFoundersFormTheAnnouncedClusterIfTheFirstIsReplacedBeforeTheyBoot(boolean sameAddress) {
+        LabGroup group = groupOf(3);
+        List<LabNode> founders = List.copyOf(group.nodes());
+        List<LabNode> left = founders.subList(1, 3);
+        LabNode first = group.node(0);
+        first.onceSucceeds();
+        first.terminate();
+        LabNode replacement = sameAddress ? group.launchAt(first.address()) : group.launch();
+        assertFormsNothing(replacement);
+
+        for (LabNode founder : left) {
+            founder.decideAndStartEtcd();
+            assertEquals(LabGroup.newClusterFile(founder, founders), founder.peers());
+        }
+        LabGroup.awaitHealthy(left);
+        replacement.with("ETCD_AWS_MEMBERSHIP_REMOVE_AFTER", "2s").decideAndStartEtcd();
+
+        LabGroup.awaitMembers(List.of(left.get(0), left.get(1), replacement));
+    }
+
     @Test
     void aNodeThatJoinsTagsAClusterWithoutATag() {
         LabGroup group = groupOf(1).serving();

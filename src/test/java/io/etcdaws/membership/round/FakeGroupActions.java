@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.etcdaws.Calls;
 import io.etcdaws.model.aws.LifecycleTransition;
 import io.etcdaws.model.aws.LocalNode;
+import io.etcdaws.model.tag.FoundersTag;
 import io.etcdaws.platform.aws.GroupActions;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -33,6 +34,11 @@ final class FakeGroupActions implements GroupActions {
     @Override
     public CompletionStage<String> record(LocalNode node, String group, String tag) {
         return acceptsTags ? CompletableFuture.completedFuture("tagged") : calls.ask("record " + tag);
+    }
+
+    @Override
+    public CompletionStage<String> announce(LocalNode node, String group, String tag, FoundersTag founders) {
+        return record(node, group, tag + " with " + founders);
     }
 
     @Override

@@ -10,12 +10,14 @@ import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.model.ActionResults;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.Observation;
+import io.etcdaws.model.tag.FoundersTag;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.aws.AwsCallException;
 import io.etcdaws.platform.aws.AwsFailures;
 import io.etcdaws.platform.config.ReconcileSettings.Mode;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -57,6 +59,24 @@ class GroupTaggerTest extends ActorFixture {
 
         groupActions.asked("record " + tag).complete("tagged");
         assertEquals(List.of("confirmation recorded"), files.done);
+    }
+
+    @Test
+    void aRoleThatMayNotListTheFoundersStillAnnouncesTheCluster() {
+        var founders = FoundersTag.in(Map.of("etcd-aws:founders", "i-0000000a=10.0.0.1"), "etcd-aws:cluster-id");
+        var decision = new Decision.WriteTag(
+                ClusterTag.parse("forming f0"), Optional.of(founders), Rule.FORM_NEW_CLUSTER.because("a reason"));
+        spawn(GroupTagger.create(ports(Mode.ONCE), groupActions, answers.ref()))
+                .tell(new GroupTagger.Tag(
+                        decision, Scene.of("a").nodes("a not-serving").observation(), outcome.ref()));
+
+        groupActions
+                .asked("record forming f0 with i-0000000a=10.0.0.1")
+                .completeExceptionally(AwsFailures.of(AwsCallException.Kind.DENIED, "not allowed"));
+        groupActions.asked("record forming f0").complete("tagged");
+
+        answers.expectMessage(new GroupTagger.Answer(Optional.empty()));
+        expectOutcome(Ending.GROUP_CALLED);
     }
 
     @Test

@@ -324,7 +324,7 @@ class ReconcilerTest extends ReconcilerFixture {
                 List.of(new InitialCluster.Entry("i-0000000a", "http://10.0.0.1:2380")),
                 BootstrapIdCalculator.token("etcd-cluster", List.of("i-0000000a"), Optional.empty()),
                 false));
-        var tagged = groupActions.asked("record forming " + founders);
+        var tagged = groupActions.asked("record forming " + founders + " with i-0000000a=10.0.0.1");
         writer.expectNoMessage(Duration.ZERO);
 
         tagged.complete("tagged");

@@ -10,6 +10,7 @@ import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.model.EarlierStart;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.etcd.StartNote;
+import io.etcdaws.model.tag.FoundersTag;
 import io.etcdaws.platform.config.Defaults;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -56,6 +57,40 @@ class FounderRulesTest {
             assertFile("a b c", scene);
         } else {
             assertDecides(RULE, "wait until safe", BEGUN, scene);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "b, b c d, a b c, true",
+        "b, b c, a b c, true",
+        "b, b c d, a, true",
+        "d, b c d, a b c, false",
+        "c, c d e, a b c, false",
+        "b, b c d, b c d, false"
+    })
+    void theListBesideTheTagSuppliesLostFoundersButProvesNothing(
+            String self, String instances, String listed, boolean forms) {
+        Scene scene = stopped(self, instances).tag(announcement());
+        Scene earlier = stopped(listed.substring(0, 1), listed);
+        FoundersTag list = new GroupTagRules(earlier.observation(), earlier.policy())
+                .tagBefore(earlier.decide())
+                .flatMap(Decision.WriteTag::founders)
+                .orElseThrow();
+        Observation seen =
+                Defaults.of(scene.observation()).with("group.founders", list).build();
+
+        Decision decision = Decider.decide(seen, scene.policy());
+
+        if (forms) {
+            assertEquals(
+                    assertInstanceOf(
+                                    Decision.WritePeersFile.class,
+                                    stopped(self, "a b c").decide())
+                            .content(),
+                    assertInstanceOf(Decision.WritePeersFile.class, decision).content());
+        } else {
+            assertEquals("wait until safe", Decisions.kind(decision));
         }
     }
 

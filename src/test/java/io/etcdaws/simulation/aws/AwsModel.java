@@ -11,6 +11,7 @@ import io.etcdaws.model.aws.ScalingProcess;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.tag.BackupLocationsTag;
+import io.etcdaws.model.tag.FoundersTag;
 import io.etcdaws.model.tag.OperatorPause;
 import io.etcdaws.simulation.Plan.Option;
 import io.etcdaws.simulation.Simulation;
@@ -70,6 +71,9 @@ public final class AwsModel {
 
     /** The instances that the group had when its tag announced a cluster. Empty once the tag says that it serves. */
     public List<InstanceId> announcedTo = List.of();
+
+    /** EC2 terminates so many founders at the next announcement, beginning with the one that makes it. */
+    public int foundersToLose;
 
     /** No new instance has booted before this time, in milliseconds. */
     public long bootsFrom;
@@ -200,6 +204,21 @@ public final class AwsModel {
                     : List.of();
         }
         changed();
+    }
+
+    /** Writes a tag together with the list of its founders. */
+    public void announce(SimulatedInstance announcer, String cluster, FoundersTag list) {
+        otherTags.put(FoundersTag.keyBeside(ScalingGroup.TagKeys.DEFAULT.own()), list.toString());
+        tag(cluster);
+        if (foundersToLose > 0) {
+            List<SimulatedInstance> lost = Stream.concat(Stream.of(announcer), inGroup())
+                    .distinct()
+                    .limit(foundersToLose)
+                    .toList();
+            foundersToLose = 0;
+            world.note("world", "EC2 terminates the founders " + lost);
+            lost.forEach(this::terminate);
+        }
     }
 
     public void setTag(String key, String value) {
@@ -557,6 +576,7 @@ public final class AwsModel {
                         weights,
                         OperatorPause.in(otherTags),
                         BackupLocationsTag.in(otherTags, ScalingGroup.TagKeys.DEFAULT.own()),
+                        FoundersTag.in(otherTags, ScalingGroup.TagKeys.DEFAULT.own()),
                         ScalingGroup.TagKeys.DEFAULT,
                         Set.copyOf(suspended))));
         while (history.size() > 1 && history.getFirst().at() < world.time.now() - 2 * REMEMBERED) {

@@ -146,7 +146,7 @@ public enum Excuse {
     WARM_POOL_WITHOUT_TAG,
     /** Instances were replaced before the new cluster had its tag. See "Forming and growing". */
     YOUNG_CLUSTER,
-    /** First nodes of a cluster were gone before it served, or had started with different lists. See "What needs an operator". */
+    /** Too few founders of a cluster were left for a quorum, or they had started with different lists. See "What needs an operator". */
     FOUNDERS_GONE,
     /** A node had seen a cluster whose members are all gone. See "What needs an operator". */
     SEEN_CLUSTER_GONE,

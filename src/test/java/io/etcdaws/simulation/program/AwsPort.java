@@ -9,6 +9,7 @@ import io.etcdaws.model.aws.LifecycleTransition;
 import io.etcdaws.model.aws.LocalNode;
 import io.etcdaws.model.aws.TerminationNotice;
 import io.etcdaws.model.etcd.HostAddress;
+import io.etcdaws.model.tag.FoundersTag;
 import io.etcdaws.platform.aws.AwsCallException;
 import io.etcdaws.platform.aws.AwsCallException.Kind;
 import io.etcdaws.platform.aws.AwsFailures;
@@ -122,12 +123,21 @@ record AwsPort(Simulation world, Program program) implements GroupSource, GroupA
 
     @Override
     public CompletionStage<String> record(LocalNode node, String group, String tag) {
+        return tag(node, tag, () -> world.aws.tag(tag));
+    }
+
+    @Override
+    public CompletionStage<String> announce(LocalNode node, String group, String tag, FoundersTag founders) {
+        return tag(node, tag, () -> world.aws.announce(program.machine, tag, founders));
+    }
+
+    private CompletionStage<String> tag(LocalNode node, String tag, Runnable write) {
         return act(() -> {
             if (world.calls.tagRefused) {
                 throw AwsFailures.of(Kind.DENIED, "autoscaling:CreateOrUpdateTags was denied");
             }
             world.note(node.id().value(), "tagged the group");
-            world.aws.tag(tag);
+            write.run();
             return "the tag is " + tag;
         });
     }

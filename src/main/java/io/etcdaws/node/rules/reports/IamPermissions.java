@@ -25,7 +25,12 @@ public record IamPermissions(String partition, String region, String account, St
                     "autoscaling:RecordLifecycleActionHeartbeat"));
         }
         if (tagsGroup) {
-            statements.add(tag("etcd-aws:cluster-id", "etcd-aws:pause", "etcd-aws:pause-seen", "etcd-aws:backup"));
+            statements.add(tag(
+                    "etcd-aws:cluster-id",
+                    "etcd-aws:founders",
+                    "etcd-aws:pause",
+                    "etcd-aws:pause-seen",
+                    "etcd-aws:backup"));
         }
         return List.copyOf(statements);
     }
@@ -37,7 +42,7 @@ public record IamPermissions(String partition, String region, String account, St
                 "autoscaling:DescribeAutoScalingInstances",
                 "autoscaling:DescribeAutoScalingGroups",
                 "ec2:DescribeInstances");
-        return tagsGroup ? List.of(see, tag("etcd-aws:cluster-id")) : List.of(see);
+        return tagsGroup ? List.of(see, tag("etcd-aws:cluster-id", "etcd-aws:founders")) : List.of(see);
     }
 
     private IamStatement tag(String... keys) {
