@@ -196,6 +196,7 @@ final class Faults {
             case LOSE_NEWEST_SNAPSHOT -> world.store.loseNewestSnapshot();
             case WRITE_BETWEEN_SAMPLES -> machine.writesBetweenSamples = true;
             case RECOVER_BEFORE_TAG -> machine.recoveryBeforeTag = millis;
+            case START_BEFORE_TAG -> machine.startBeforeTag = millis;
             case ASK_JUST_BEFORE_SNAPSHOT -> world.moments.askJustBeforeSnapshot();
             case LOSE_ALL -> machines.forEach(aws::terminate);
             case REPLACE_GROUP -> {

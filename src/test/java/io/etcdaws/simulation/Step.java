@@ -320,6 +320,8 @@ public record Step(long at, Kind kind, int who, int amount) {
         WRITE_BETWEEN_SAMPLES,
         /** The next restore on the machine waits that many seconds before AWS gets its tag. Meanwhile, all members that hang recover. */
         RECOVER_BEFORE_TAG,
+        /** The next restore on the machine holds its tag back for up to that many seconds, until a one-shot run has read the old tag. */
+        START_BEFORE_TAG,
         /** An operator asks for a time just before a write, which a snapshot has read less than two seconds later. */
         ASK_JUST_BEFORE_SNAPSHOT
     }

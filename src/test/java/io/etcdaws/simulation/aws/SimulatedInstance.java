@@ -210,6 +210,9 @@ public final class SimulatedInstance {
     /** In milliseconds, see {@code Step.Kind#RECOVER_BEFORE_TAG}. */
     public long recoveryBeforeTag;
 
+    /** In milliseconds, see {@code Step.Kind#START_BEFORE_TAG}. */
+    public long startBeforeTag;
+
     /** Since when its disk is slow, in milliseconds. */
     public long slowSince = Long.MAX_VALUE;
 

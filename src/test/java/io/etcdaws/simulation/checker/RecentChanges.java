@@ -49,6 +49,11 @@ public final class RecentChanges {
         lastAnswers.put(program, answer);
     }
 
+    /** Whether AWS has answered a one-shot run that has not ended yet. */
+    public boolean isAboutToStart(SimulatedInstance machine) {
+        return machine.programs.stream().anyMatch(it -> !it.isPeriodic() && lastAnswers.containsKey(it));
+    }
+
     boolean hasChangedValues(MemberId member, long since) {
         return spoiledAt.getOrDefault(member, VirtualTime.NEVER) >= since;
     }

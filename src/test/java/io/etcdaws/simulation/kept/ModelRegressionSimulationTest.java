@@ -179,19 +179,19 @@ final class ModelRegressionSimulationTest {
 
     @Test
     void aStartThatWasDecidedJustBeforeTheTagOfARestoreIsExcused() {
-        KeptSchedule.of(-7584910331476413908L, 3, Version.V3_5, 120_000, Option.HOOKS, Option.RECORDING)
-                .at(8_150, Kind.RESTORE, 0, 19)
-                .at(23_554, Kind.OPERATOR_HOST, 1, 38)
-                .at(26_951, Kind.SPOIL_DURING_REPLACEMENT, 2, 18)
-                .at(48_424, Kind.HANG_MAJORITY, 0, 33)
-                .at(53_766, Kind.OPERATOR_REMOVES, 1, 25)
-                .at(55_084, Kind.SPOIL_DURING_REPLACEMENT, 1, 30)
+        KeptSchedule.of(1, 3, Version.V3_5, 70_000, Option.HOOKS, Option.RECORDING)
+                .at(36_000, Kind.RESTORE, 0, 2)
+                .at(40_000, Kind.BREAK_SETUP, 1, 30)
+                .at(40_000, Kind.START_BEFORE_TAG, 0, 10)
+                .at(46_000, Kind.RESTORE, 0, 1)
                 .assertReaches(
-                        "the restore on .* is refused",
-                        "has set the tag, which names a restore",
-                        "the program ends: the peers file does not need to change",
+                        "the restore on .* fails",
+                        "Telling all nodes to stop etcd",
+                        "i-00000002 +the program ends: .* is up to date",
                         "EXCUSED RECENT_CHANGE",
-                        "etcd does not start");
+                        "i-00000002 +etcd does not start",
+                        "has set the tag, which names a restore",
+                        "i-00000002 +sets the old data aside");
     }
 
     @Test

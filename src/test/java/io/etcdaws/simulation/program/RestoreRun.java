@@ -307,11 +307,20 @@ public final class RestoreRun extends SimulatedPorts {
     public void writeTag(ClusterTag tag, Observation seen) throws CommandFailedException {
         if (tag.restore().isPresent() && !seen.tag().equals(Optional.of(tag))) {
             letHungMembersRecover();
+            awaitStart();
             machine.unfinished = Optional.of(purpose);
             taggedAt = world.time.now();
         }
         super.writeTag(tag, seen);
         world.note("restore", "has set the tag, which names " + (tag.restore().isPresent() ? "a" : "no") + " restore");
+    }
+
+    private void awaitStart() {
+        long until = world.time.now() + machine.startBeforeTag;
+        machine.startBeforeTag = 0;
+        while (world.time.now() < until && world.aws.inGroup().noneMatch(world.recent::isAboutToStart)) {
+            pass(10);
+        }
     }
 
     private void letHungMembersRecover() {
