@@ -232,6 +232,7 @@ final class Faults {
                 world.time.after(millis / 4, () -> RestoreRun.latest(world, machine));
             }
             case TERMINATE_FOUNDERS -> aws.foundersToLose = step.amount();
+            case REMOVE_PEERS_FILE -> machine.peersFile = null;
             case REMOVE_TAG -> aws.removeTag();
             case REPLACE_BESIDE_REBOOT, WIPE_BESIDE_REBOOT, REBOOT_OTHERS, FAIL_LOCAL_READ ->
                 new StartFaults(world).applyToGroup(step, machine, machines);

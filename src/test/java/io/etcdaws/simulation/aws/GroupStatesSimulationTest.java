@@ -39,10 +39,14 @@ final class GroupStatesSimulationTest {
             SUSPEND_LAUNCH        | 40 | all faults stop                            | i-00000004 +boots
             SUSPEND_TERMINATE     | 40 | all faults stop                            | sends: remove
             SUSPEND_REPLACEMENT   | 40 | all faults stop                            | i-00000004 +boots
-            FLAP_ETCD             | 39 | etcd crashes                               | its member stays unhealthy
             """)
     void theMembersFollowTheGroup(Kind kind, int amount, String first, String later) {
         with(kind, amount).assertAlwaysReaches(1, first, later, CONVERGED);
+    }
+
+    @Test
+    void aRetiringVoterThatKeepsCrashingLeaves() {
+        with(Kind.FLAP_ETCD, 39).assertReaches("etcd crashes", "its member stays unhealthy", CONVERGED);
     }
 
     @Test

@@ -102,6 +102,7 @@ final class BlockedGroupSimulationTest {
     void ofTwoClustersTheOneWithoutALeaderIsNamedFirst() {
         KeptSchedule.of(7615581950658191342L, 2, Version.V3_4, 120_000, Plan.Option.ONE_SHOT)
                 .at(16_025, Kind.SCALE_TO_ONE, 1, 8)
+                .at(30_000, Kind.REMOVE_TAG, 0, 1)
                 .at(45_144, Kind.DETACH_AND_ATTACH, 1, 34)
                 .assertReaches(
                         "because of \\[i-00000001]", "status begins with: .*more than one cluster: \\w+ on i-00000001");

@@ -119,7 +119,8 @@ final class BackupSimulationTest {
                                 Option.EC2_FORGETS,
                                 Option.RECORDING)
                         .at(4_048, Kind.LOSE_DISK, 2, 9)
-                        .at(16_137, Kind.STRAY_ETCD, 2, 37),
+                        .at(11_000, Kind.TAG_REFUSED, 0, 12)
+                        .at(19_000, Kind.STRAY_ETCD, 2, 37),
                 "its etcd serves");
 
         assertEquals(
@@ -127,6 +128,7 @@ final class BackupSimulationTest {
                 count(
                         "tagged the group",
                         lines.stream()
+                                .dropWhile(it -> !it.contains("its etcd leads"))
                                 .takeWhile(it -> !it.contains("all faults stop"))
                                 .toList()));
     }

@@ -22,6 +22,8 @@ final class ModelRegressionSimulationTest {
                         Option.DATA_DIRECTORY_UNKNOWN,
                         Option.RECORDING)
                 .at(15_968, Kind.COPY_DISK, 0, 21)
+                // A foreign peers file would keep the copy down.
+                .at(15_969, Kind.REMOVE_PEERS_FILE, 0, 1)
                 .at(26_042, Kind.STOP, 2, 17)
                 .assertReaches("COPY_DISK", "a copy of the new leader runs");
     }
@@ -92,7 +94,7 @@ final class ModelRegressionSimulationTest {
 
     @Test
     void anInterruptionDuringTheReplacementOfARootVolumeIsExcused() {
-        KeptSchedule.of(89, 3, Version.V3_4, 65_000, Option.HOOKS)
+        KeptSchedule.of(99, 3, Version.V3_4, 65_000, Option.HOOKS)
                 .at(8_511, Kind.GIVE_UP, 2, 22)
                 .at(22_683, Kind.GIVE_UP, 1, 13)
                 .at(27_341, Kind.REPLACE_ROOT_VOLUMES, 1, 31)

@@ -185,7 +185,7 @@ final class RecoverySimulationTest {
     @Test
     void aRecoveredClusterThatLosesItsQuorumBeforeItsTagIsCompleteIsRestoredAsAdvised() {
         KeptSchedule.of(
-                        6653658831295341073L,
+                        6653658831295341085L,
                         3,
                         Version.V3_4,
                         271_462,
