@@ -62,7 +62,7 @@ class SmallWorldsTest {
             end-corrupt-alarm: disarm
             enter-warm-pool: complete launching, complete terminating
             follow-members: wait for others, write proxy
-            form-new-cluster: refuse, wait for others, wait for time, wait until safe, write new, write tag
+            form-new-cluster: refuse, wait for others, wait for time, wait until safe, write new
             identify-node: wait for others
             join-cluster: change membership, refuse, wait for others, wait until safe
             leave-cluster: change membership, complete terminating, hold terminating, transfer leadership, wait for others, wait until safe
