@@ -40,7 +40,7 @@ from benchmarks.restore import restore
 from benchmarks.rows import Row, Run, compared, measure, spread
 from benchmarks.termination import ending_on_signal
 from benchmarks.usage import usage
-from support import JAR, LAUNCHER, ROOT, run, wait_until, write
+from support import ETCD_OF_NEW_STACKS, JAR, LAUNCHER, ROOT, run, wait_until, write
 
 SHRUNK = ROOT / "target/shrunk.jar"  # before PlainLambdas
 PORTS = "2379,2380"
@@ -263,7 +263,7 @@ def snapshot(lab: Lab, options: argparse.Namespace) -> list[Row]:
     java = javas()[1]
     file = lab.work / "reference.db"
     by_hand = f"etcdctl --endpoints {url} snapshot save {file} && aws --endpoint-url {bucket} s3 cp {file} s3://backups/reference"
-    path = f"{Path(sys.executable).parent}:{os.environ['ETCD_36']}/bin:{os.environ['PATH']}"
+    path = f"{Path(sys.executable).parent}:{os.environ[ETCD_OF_NEW_STACKS]}/bin:{os.environ['PATH']}"
     location = {"ETCD_AWS_SNAPSHOT_LOCATION": "s3://backups/etcd", "ETCD_AWS_SNAPSHOT_ENDPOINT": bucket}
     kinds = {
         "reference": (["sh", "-c", by_hand], {"PATH": path, "HOME": str(lab.work), **KEYS}),

@@ -15,6 +15,7 @@ ROOT = Path(__file__).resolve().parents[2]
 SCRIPTS = ROOT / "scripts"
 LAUNCHER = SCRIPTS / "etcd-aws"
 JAR = ROOT / "target/etcd-aws.jar"
+ETCD_OF_NEW_STACKS = "ETCD_37"  # the variable that names its directory
 # Java 25 with a class archive starts fastest. All suites share one archive.
 ARCHIVE = ROOT / "target/etcd-aws.archive"
 LAUNCHER_SETTINGS = {"JVM_JAR": str(JAR), "JVM_ARCHIVE": str(ARCHIVE), "JVM_SETTINGS": "/dev/null", "ETCD_AWS_JAVA_HOME": os.environ.get("JAVA_25", "")}

@@ -155,7 +155,7 @@ class MonitoringTest(DirectoryTest):
     def test_allMetricsExist(self) -> None:
         expressions = [*(alert["expr"] for alert in alerts()), *dashboard_expressions()]
         used = set().union(*map(metrics_in, expressions)) - PROMETHEUS_OWN
-        for version in ("ETCD_35", "ETCD_36"):
+        for version in ("ETCD_35", "ETCD_36", "ETCD_37"):
             with self.subTest(version):
                 self.assertEqual(set(), used - metrics_of_etcd_aws() - metrics_of_etcd(version, self.directory / version))
 

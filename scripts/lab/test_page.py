@@ -10,7 +10,7 @@ from collections.abc import Callable
 from typing import Any
 
 from browser import Browser
-from support import LAUNCHER, LAUNCHER_SETTINGS, wait_until
+from support import ETCD_OF_NEW_STACKS, LAUNCHER, LAUNCHER_SETTINGS, wait_until
 
 
 class Sandbox:
@@ -18,7 +18,7 @@ class Sandbox:
 
     def __init__(self, pause: float = 0.5) -> None:
         self.pause = pause  # between two looks at the page, which are expensive
-        command = [LAUNCHER, "sandbox", "--etcd", f"{os.environ['ETCD_36']}/bin/etcd"]
+        command = [LAUNCHER, "sandbox", "--etcd", f"{os.environ[ETCD_OF_NEW_STACKS]}/bin/etcd"]
         environment = os.environ | LAUNCHER_SETTINGS | {"JVM_OPTIONS": "-Xmx256m"}
         self.process = subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True, env=environment)
         self.url = next(found.group() for line in self.process.stdout or () if (found := re.search(r"http://\S+/[0-9a-f]{32}/", line)))

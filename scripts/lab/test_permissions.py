@@ -29,7 +29,7 @@ from werkzeug import Request, Response
 from dependencies import Graph
 from runbooks import block
 from server import Aws, forward, listen, serve, service_of
-from support import LAUNCHER, LAUNCHER_SETTINGS, SCRIPTS, DirectoryTest, run, running, wait_until
+from support import ETCD_OF_NEW_STACKS, LAUNCHER, LAUNCHER_SETTINGS, SCRIPTS, DirectoryTest, run, running, wait_until
 from test_released_stacks import RELEASES, template_in
 from test_templates import PSEUDO, ROOT, Rendering
 
@@ -140,7 +140,7 @@ class PermissionsTest(DirectoryTest):
         }  # fmt: skip
         with log.open("w") as output, running(LAUNCHER, output=output, **settings):
             wait_until(file.is_file, log.read_text)
-            with running("bash", "-c", f'set -a; . {file}; exec "$ETCD_36/bin/etcd"'):
+            with running("bash", "-c", f'set -a; . {file}; exec "${ETCD_OF_NEW_STACKS}/bin/etcd"'):
                 yield log
 
     def test_oneShotModeNeedsExactlyItsPolicy(self) -> None:
@@ -214,7 +214,7 @@ class PermissionsTest(DirectoryTest):
     def test_theRunbookBringsBackWhatTheRoleHasOverwrittenAndDeleted(self) -> None:
         s3, bucket = self.bucket_of_the_template()
         self.settings |= {"ETCD_AWS_SNAPSHOT_LOCATION": f"s3://{bucket['Bucket']}", "ETCD_AWS_SNAPSHOT_ENDPOINT": self.url}
-        self.settings["PATH"] = f"{SCRIPTS}:{os.environ['ETCD_36']}/bin:{os.environ['PATH']}"
+        self.settings["PATH"] = f"{SCRIPTS}:{os.environ[ETCD_OF_NEW_STACKS]}/bin:{os.environ['PATH']}"
 
         def keys() -> list[str]:
             return [each["Key"] for each in s3.list_objects_v2(**bucket).get("Contents", [])]
@@ -251,7 +251,7 @@ class PermissionsTest(DirectoryTest):
             self.assertIsNone(runbook.poll(), said.read_text())
             once = 'etcd-aws --once --timeout 180s; echo "exit code $?"'
             wait_until(lambda: run("bash", "-c", once, **self.settings).endswith("exit code 0\n"), said.read_text)  # as etcd.service does
-            with running("bash", "-c", 'set -a; . "$0"; exec "$ETCD_36/bin/etcd"', self.directory / "etcd-peers"):
+            with running("bash", "-c", f'set -a; . "$0"; exec "${ETCD_OF_NEW_STACKS}/bin/etcd"', self.directory / "etcd-peers"):
                 wait_until(lambda: runbook.poll() is not None, said.read_text)
                 self.assertEqual(0, runbook.returncode, said.read_text())
                 self.assertEqual("key\nthe last write\n", etcdctl("get", "key"))
@@ -299,7 +299,7 @@ class PermissionsTest(DirectoryTest):
             wait_until(lambda: states() <= {"Pending:Proceed", "InService"}, logs[-1].read_text)
 
         self.enforce(left_for_terminating_nodes(RELEASES["fb450a68"]))  # this template leaves too little
-        run(f"{os.environ['ETCD_36']}/bin/etcdctl", f"--endpoints={self.instance['address']}:2379", "--command-timeout=60s", "put", "key", "the last write")
+        run(f"{os.environ[ETCD_OF_NEW_STACKS]}/bin/etcdctl", f"--endpoints={self.instance['address']}:2379", "--command-timeout=60s", "put", "key", "the last write")
         self.aws.ask("set-desired 0")
         for instance in self.aws.instances:
             self.aws.ask(f"retire {instance['id']}")

@@ -73,8 +73,8 @@ class BundleTest(DirectoryTest):
             self.assertTrue((self.directory / "etcd-aws" / needed).is_file(), needed)
 
     def test_aNewClusterGetsAnEtcdWithoutKnownFaults(self) -> None:
-        # 3.5.16 loses promoted learners and has known CVEs. An upgrade to 3.7 requires 3.6.11 or later.
-        self.assertGreaterEqual(tuple(int(part) for part in ETCD_VERSION.split(".")), (3, 6, 11))
+        # Before 3.7, one transaction can split the members' data. Before 3.7.5, a power failure can undo a defragmentation.
+        self.assertGreaterEqual(tuple(int(part) for part in ETCD_VERSION.split(".")), (3, 7, 5))
         for template in (SCRIPTS.parent / "cloudformation").glob("*.yaml"):
             self.assertNotRegex(template.read_text(), r"etcd-v\d", template.name)
 

@@ -18,7 +18,7 @@ from benchmarks.lab import Lab, javas
 from benchmarks.restore import QUOTA, UNIT, peak_memory, service, writes
 from benchmarks.rows import Row, compared, spread
 from benchmarks.workload import Recorded, Workload
-from support import LAUNCHER, etcd_command, wait_until
+from support import ETCD_OF_NEW_STACKS, LAUNCHER, etcd_command, wait_until
 
 # Gardener's etcd-backup-restore needs twice that on an AMD EPYC.
 CPU_SECONDS_PER_REVISION = 7.5 / 100_000
@@ -38,14 +38,14 @@ class Run:
         self.workload = Workload(node["address"], revisions)
         self.written: Any = []
         self.settings = {
-            "PATH": f"{Path(sys.executable).parent}:{os.environ['ETCD_36']}/bin:{os.environ['PATH']}",
+            "PATH": f"{Path(sys.executable).parent}:{os.environ[ETCD_OF_NEW_STACKS]}/bin:{os.environ['PATH']}",
             "ETCD_AWS_SNAPSHOT_LOCATION": f"file://{self.home}/store",
             "ETCD_AWS_ETCD_DATA_DIR": f"{self.home}/data",
             "ETCD_AWS_PEERS_FILE_PATH": f"{self.home}/peers",
         }
 
     def etcd_command(self) -> list[str]:
-        return [*etcd_command("ETCD_36", self.node["id"], self.home / "data", f"http://{self.node['address']}"), QUOTA]
+        return [*etcd_command(ETCD_OF_NEW_STACKS, self.node["id"], self.home / "data", f"http://{self.node['address']}"), QUOTA]
 
     @contextmanager
     def etcd(self) -> Iterator[None]:

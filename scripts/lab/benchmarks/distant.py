@@ -31,14 +31,14 @@ from benchmarks.restore import QUOTA, etcd_unit, peak_memory, service, writes
 from benchmarks.rows import Row, Run, compared, measure, spread
 from emulators.distant_bucket import BUCKET, Bucket, File
 from server import Aws
-from support import JAR, LAUNCHER, etcd_command, run, wait_until
+from support import ETCD_OF_NEW_STACKS, JAR, LAUNCHER, etcd_command, run, wait_until
 from tools import releases
 
 RELEASED = "last release"
 HALF_AN_HOUR = 1800
 # The versions of pruned files expire after 14 days, so an older bucket has no more files.
 DAYS_OF_FILES = 15
-PATH = f"{Path(sys.executable).parent}:{os.environ.get('ETCD_36')}/bin:{os.environ['PATH']}"
+PATH = f"{Path(sys.executable).parent}:{os.environ.get(ETCD_OF_NEW_STACKS)}/bin:{os.environ['PATH']}"
 WITH_PEAK = """import os, sys
 _, status, usage = os.wait4(os.posix_spawn(sys.argv[2], sys.argv[2:], os.environ), 0)
 with open(sys.argv[1], "w") as peak:
@@ -50,12 +50,12 @@ def real_backup(lab: Lab, megabytes: int = 0) -> AgedBackup:
     """Saves a snapshot of an etcd whose revision leaves room for weeks of earlier changes."""
     (node,) = lab.group(1)
     home, host = Path(tempfile.mkdtemp(dir=lab.work)), f"http://{node['address']}"
-    with service(etcd_command("ETCD_36", node["id"], home / "empty", host), {}, lab.work / "etcd.log"):
+    with service(etcd_command(ETCD_OF_NEW_STACKS, node["id"], home / "empty", host), {}, lab.work / "etcd.log"):
         wait_until(lambda: healthy(node["address"]), "etcd is healthy")
         run("etcdctl", f"--endpoints={host}:2379", "snapshot", "save", home / "empty.db", PATH=PATH)
     member = [f"--name={node['id']}", f"--initial-cluster={node['id']}={host}:2380", f"--initial-advertise-peer-urls={host}:2380"]
     run("etcdutl", "snapshot", "restore", home / "empty.db", f"--data-dir={home}/data", "--bump-revision=100000000", "--mark-compacted", *member, PATH=PATH)
-    with service([*etcd_command("ETCD_36", node["id"], home / "data", host), QUOTA], {}, lab.work / "etcd.log"):
+    with service([*etcd_command(ETCD_OF_NEW_STACKS, node["id"], home / "data", host), QUOTA], {}, lab.work / "etcd.log"):
         wait_until(lambda: healthy(node["address"]), "etcd is healthy")
         fill(f"{host}:2379", max(1, megabytes))
         measure([str(LAUNCHER), "snapshot", "save"], lab.environment(node, javas()[1], ETCD_AWS_SNAPSHOT_LOCATION=f"file://{home}/store"))

@@ -19,7 +19,16 @@ import botocore  # type: ignore[import-untyped]
 
 from benchmarks.etcd_client import fetch, healthy
 from server import Aws
-from support import JAR, LAUNCHER, ROOT, etcd_command, run, running, wait_until
+from support import (
+    ETCD_OF_NEW_STACKS,
+    JAR,
+    LAUNCHER,
+    ROOT,
+    etcd_command,
+    run,
+    running,
+    wait_until,
+)
 
 AWS_CLI = Path(sys.executable).with_name("aws")
 ARCHIVES = ROOT / "target/benchmark-archives"
@@ -63,7 +72,7 @@ class Lab:
     def etcds(self, instances: list[dict[str, str]]) -> list[subprocess.Popen[bytes]]:
         """Starts a cluster on these instances and waits until all members are healthy."""
         members = ",".join(f"{each['id']}=http://{each['address']}:2380" for each in instances)
-        commands = [etcd_command("ETCD_36", each["id"], each["data"], f"http://{each['address']}", members) for each in instances]
+        commands = [etcd_command(ETCD_OF_NEW_STACKS, each["id"], each["data"], f"http://{each['address']}", members) for each in instances]
         started = [self.start([*command, f"--quota-backend-bytes={8 << 30}"]) for command in commands]
         for each in instances:
             wait_until(partial(healthy, each["address"]), "etcd is healthy")

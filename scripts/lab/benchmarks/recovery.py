@@ -16,7 +16,7 @@ from benchmarks.lab import Lab, javas
 from benchmarks.restore import etcd_unit, service, writes
 from benchmarks.rows import Row, spread
 from server import Aws
-from support import LAUNCHER, wait_until
+from support import ETCD_OF_NEW_STACKS, LAUNCHER, wait_until
 
 # Long enough for the new nodes to finish their start.
 AFTER_SECONDS = 30
@@ -33,7 +33,7 @@ class RecoveringGroup:
         stack.callback(self.aws.stop)
         lab.url = self.aws.ask(f"https {lab.work}/aws.p12 benchmark")
         self.settings = {
-            "PATH": f"{os.environ['ETCD_36']}/bin:{os.environ['PATH']}",
+            "PATH": f"{os.environ[ETCD_OF_NEW_STACKS]}/bin:{os.environ['PATH']}",
             "ETCD_AWS_SNAPSHOT_ENDPOINT": bucket,
             "ETCD_AWS_SNAPSHOT_LOCATION": f"s3://backups/{time.time_ns()}",
             "ETCD_AWS_RECOVERY_AUTOMATIC": "on",

@@ -18,7 +18,7 @@ from benchmarks.etcd_client import fill, put
 from benchmarks.lab import KEYS, Lab, javas
 from benchmarks.rows import Row, compared, spread
 from server import Aws
-from support import LAUNCHER, etcd_command, wait_until
+from support import ETCD_OF_NEW_STACKS, LAUNCHER, etcd_command, wait_until
 
 QUOTA = f"--quota-backend-bytes={8 << 30}"
 # As etcd.service does it, with its RestartSec.
@@ -35,7 +35,7 @@ def service(command: list[str], environment: dict[str, str], log: Path) -> Itera
 
 
 def etcd_unit(node: dict[str, str], home: Path) -> list[str]:
-    etcd = etcd_command("ETCD_36", "", home / "data", f"http://{node['address']}")
+    etcd = etcd_command(ETCD_OF_NEW_STACKS, "", home / "data", f"http://{node['address']}")
     return ["sh", "-c", UNIT, str(LAUNCHER), *(word for word in etcd if not word.startswith(("--name", "--initial-cluster"))), QUOTA]
 
 
@@ -58,7 +58,7 @@ class Disaster:
     def __init__(self, lab: Lab, bucket: str, megabytes: int) -> None:
         self.lab, self.bucket = lab, bucket
         self.settings = {
-            "PATH": f"{Path(sys.executable).parent}:{os.environ['ETCD_36']}/bin:{os.environ['PATH']}",
+            "PATH": f"{Path(sys.executable).parent}:{os.environ[ETCD_OF_NEW_STACKS]}/bin:{os.environ['PATH']}",
             "ETCD_AWS_SNAPSHOT_ENDPOINT": bucket,
         }
         self.location = f"s3://backups/{megabytes}"
@@ -113,7 +113,7 @@ class Disaster:
         with tempfile.TemporaryDirectory(dir=self.lab.work) as home:
             download = self.aws("s3", "cp", "--quiet", f"{self.location}/benchmark/{self.snapshot}.db.gz", f"{home}/db.gz")
             member = f"--name=a --initial-cluster=a=http://{address}:2380 --initial-advertise-peer-urls=http://{address}:2380"
-            etcd = [*etcd_command("ETCD_36", "a", f"{home}/data", f"http://{address}"), QUOTA]
+            etcd = [*etcd_command(ETCD_OF_NEW_STACKS, "a", f"{home}/data", f"http://{address}"), QUOTA]
             steps = f"{shlex.join(download)}; gunzip {home}/db.gz; etcdutl snapshot restore {home}/db --data-dir={home}/data {member}; {shlex.join(etcd)}"
             start = time.perf_counter()
             with service(["sh", "-ec", steps], self.settings | KEYS, self.lab.work / "by-hand.log"):

@@ -10,7 +10,7 @@ from benchmarks.rows import Row
 from emulators.proxy_clients import connected
 from emulators.proxy_load import Load
 from emulators.proxy_processes import ProxyProcesses
-from support import wait_until, write
+from support import ETCD_OF_NEW_STACKS, wait_until, write
 
 DELAYS = (0.1, 0.3, 0.5, 1, 2)
 SLOW_MEMBERS = {"one follower": slice(1), "the leader": slice(2, 3), "both followers": slice(2), "all members": slice(3)}
@@ -29,7 +29,7 @@ listen clients
 class SlowDisks:
     def __init__(self, proxy: ProxyProcesses) -> None:
         self.proxy = proxy
-        proxy.start("ETCD_36", interval="30s")
+        proxy.start(ETCD_OF_NEW_STACKS, interval="30s")
         write(proxy.directory / "unchecked.cfg", UNCHECKED + "".join(f"  server {name} {address}:2379\n" for address, name in proxy.names.items()))
         proxy.start_haproxy("unchecked.cfg")
 

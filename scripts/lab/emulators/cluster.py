@@ -15,14 +15,13 @@ import pytest
 
 from emulators.machine_image import (
     ETCD_ARCHIVE,
-    ETCD_OF_NEW_STACKS,
     ROOTFS,
     etcd_release,
     image_disks,
 )
 from nodes import AWS_URL, SUBNET, Cloud, Machine
 from runbooks import ETCDCTL_VARIABLES, block
-from support import PATIENCE_SECONDS, run, wait_until
+from support import ETCD_OF_NEW_STACKS, PATIENCE_SECONDS, run, wait_until
 
 GROUP = "etcd"
 TAG = "etcd-aws:cluster-id"

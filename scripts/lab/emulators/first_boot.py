@@ -19,7 +19,6 @@ from moto.secretsmanager.models import secretsmanager_backends
 from werkzeug import Request, Response
 
 from emulators.machine_image import (
-    ETCD_OF_NEW_STACKS,
     PACKAGES,
     build_once,
     etcd_release,
@@ -27,7 +26,7 @@ from emulators.machine_image import (
 from emulators.report_targets import SIGNALLED
 from nodes import AWS_ADDRESS, Cloud, Machine, show_disk
 from server import service_of
-from support import SCRIPTS, run, sha256, write
+from support import ETCD_OF_NEW_STACKS, SCRIPTS, run, sha256, write
 from test_templates import PSEUDO, Rendering, Template
 
 ACCOUNT, REGION = str(PSEUDO["AWS::AccountId"]), str(PSEUDO["AWS::Region"])

@@ -11,13 +11,12 @@ from pathlib import Path
 from xml.etree import ElementTree
 
 from nodes import Cloud, Machine
-from support import ROOT, run, sha256
+from support import ETCD_OF_NEW_STACKS, ROOT, run, sha256
 
 ROOTFS = os.environ["DEPLOY_ROOTFS"]
 PACKAGES = Path(os.environ["DEPLOY_PACKAGES"])
 VERSION = ElementTree.parse(ROOT / "pom.xml").findtext("{*}version")
 DEB, RPM, BUNDLE = (PACKAGES / name for name in (f"etcd-aws_{VERSION}_all.deb", f"etcd-aws-{VERSION}.noarch.rpm", "bundle.tar.gz"))
-ETCD_OF_NEW_STACKS = "ETCD_36"
 ETCD_ARCHIVE = "/root/etcd.tar.gz"  # on a machine
 QUICKER_FILE = "/usr/local/lib/systemd/system/{}.service.d/quicker.conf"
 # Unit overrides that save time on machines from the image: etcd restarts sooner, and the class archive is copied.

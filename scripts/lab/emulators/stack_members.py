@@ -10,12 +10,12 @@ from werkzeug import Request, Response
 
 from emulators.account_server import ACCOUNT
 from emulators.cluster import SecureCluster
-from emulators.machine_image import ETCD_OF_NEW_STACKS, etcd_release
+from emulators.machine_image import etcd_release
 from emulators.report_targets import SIGNALLED
 from emulators.stack_server import Stack
 from nodes import AWS_ADDRESS, SUBNET, Machine
 from server import Aws, service_of
-from support import PATIENCE_SECONDS, run, wait_until
+from support import ETCD_OF_NEW_STACKS, PATIENCE_SECONDS, run, wait_until
 from test_templates import PSEUDO, Rendering, Template
 
 ROLE_PORT = 4568

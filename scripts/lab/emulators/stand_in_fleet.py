@@ -33,7 +33,7 @@ STAND_INS = {
         *) echo "etcd-aws 1.2.3" ;;
     esac""",
     "etcdctl": """[[ ! -e lost ]] && case $1 in put) echo "$3" >"keys/$3" ;; get) cat keys/* ;; member) cat members ;; esac""",
-    "etcd": "echo etcd Version: 3.6.18",
+    "etcd": "echo etcd Version: 3.7.5",
     "journalctl": "cat journal",
     "sleep": "exec /bin/sleep 0.1",
     "systemd-run": 'while [[ $1 != bash ]]; do shift; done; setsid "$@" </dev/null &>/dev/null & echo $! >client.pid',

@@ -85,7 +85,7 @@ class CommandTest(StandInTest):
         self.stub("sleep", "(($1 < 120)) || /bin/sleep 1")  # an alarm's history has whole seconds
         self.assertIn("nothing is left of etcd-accept-", self.accept("--system", "debian-13", code=0))
         self.assertEqual([PASSED] * 8, self.results())
-        self.assertRegex(self.report.read_text(), r"(?s)debian-13, amd64.*restore latest \| passed \| \d+ s \| \d+\.\d s \| lost writes: 1,.*ami-12345678.*etcd-aws 1.2.3.*3.6.18")
+        self.assertRegex(self.report.read_text(), r"(?s)debian-13, amd64.*restore latest \| passed \| \d+ s \| \d+\.\d s \| lost writes: 1,.*ami-12345678.*etcd-aws 1.2.3.*3.7.5")
         self.assertEqual([120], list(self.aws.lost_commands.values()))
         self.assertIn("/aws/service/debian/release/13/latest/amd64", self.calls.read_text())
         self.assertEqual(self.of_others, self.inventory())

@@ -6,7 +6,7 @@ import shutil
 
 import pytest
 
-from support import JAR, SCRIPTS, DirectoryTest, run
+from support import ETCD_OF_NEW_STACKS, JAR, SCRIPTS, DirectoryTest, run
 
 pytestmark = [pytest.mark.suite(name="demo"), pytest.mark.jar]
 
@@ -54,7 +54,7 @@ class DemoStoryTest(DirectoryTest):
         self.assertNotRegex(said, "corrupt|exit code|tag|wait")
 
     def test_withAllItGoesOnToTheOtherStories(self):
-        said = self.demo("ETCD_36", "--all")
+        said = self.demo(ETCD_OF_NEW_STACKS, "--all")
         others = ("Put back 3 keys", r"3 of 3 voters.*", r"\(exit code 0\)", "> cut node", "> restore node", r" hello\n")
         self.assert_in_order(said, *MAIN_JOB, *others, NEXT_COMMANDS)
         self.assertNotIn("old patch release", said)

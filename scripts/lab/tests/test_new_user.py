@@ -9,7 +9,7 @@ from pathlib import Path
 import pytest
 
 from emulators.etcd_releases import serve_release
-from support import ROOT, DirectoryTest, run
+from support import ETCD_OF_NEW_STACKS, ROOT, DirectoryTest, run
 
 pytestmark = pytest.mark.deploy_tools
 
@@ -35,7 +35,7 @@ IS_NEW = """[[ $UID != 0 && -z $(ls -A ~)$(command -v apt-get dpkg etcd go node 
 
 class NewUserTest(DirectoryTest):
     def as_new_user(self, command, user="user"):
-        url = serve_release(self.directory / "releases", Path(os.environ["ETCD_36"], "bin"))
+        url = serve_release(self.directory / "releases", Path(os.environ[ETCD_OF_NEW_STACKS], "bin"))
         (machine := self.directory / "machine").mkdir()
         variables = [f"ETCD_RELEASES_URL={url}", "NODE_EXTRA_CA_CERTS=/etc/ssl/certs/ca-certificates.crt"]
         unshare = ["unshare", "--mount", "--pid", "--fork", "--kill-child", "bash", "-ec", f"{ENTER}exit", "bash"]

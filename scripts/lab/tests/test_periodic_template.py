@@ -9,7 +9,6 @@ from werkzeug import Request, Response
 from emulators.cluster import READY, SecureCluster, await_archive
 from emulators.machine_image import (
     BUNDLE,
-    ETCD_OF_NEW_STACKS,
     QUICKER_FILE,
     ROOTFS,
     etcd_release,
@@ -17,7 +16,7 @@ from emulators.machine_image import (
 from emulators.report_targets import SIGNALLED
 from nodes import AWS_ADDRESS, AWS_URL, Cloud, new_volume, show_disk
 from server import service_of
-from support import sha256, wait_until
+from support import ETCD_OF_NEW_STACKS, sha256, wait_until
 from test_templates import PSEUDO, Rendering, Template
 
 pytestmark = [pytest.mark.suite(name="machines-service"), pytest.mark.machines]
@@ -90,7 +89,7 @@ class UserDataTest(unittest.TestCase):
             self.assertEqual("[Time]\nNTP=169.254.169.123\n", fresh.run("cat", "/etc/systemd/timesyncd.conf.d/ec2.conf"))
             self.assertIn(f"making a file system on {disk}", said)
             self.assertEqual(f"{disk} ext4", fresh.run("findmnt", "-n", "-o", "SOURCE,FSTYPE", "/var/lib/etcd").strip())
-            self.assertRegex(said, r"(?s)saved \S+ +revision .*etcd 3\.6")  # before the stack update continues
+            self.assertRegex(said, r"(?s)saved \S+ +revision .*etcd 3\.7")  # before the stack update continues
             self.assertEqual([("etcd", fresh.instance, "SUCCESS")], signals)
             wait_until(lambda: "ok" in cluster.nodes[0].try_run("curl", "-fsS", READY.format(fresh.address)), "the load balancer sees a healthy member")
             events = "aws logs get-log-events --log-stream-name audit --query 'events[].message' --output text"

@@ -17,7 +17,16 @@ from emulators.proxy_clients import (
 )
 from emulators.proxy_load import Load
 from emulators.proxy_processes import NAMESPACE, WEAK, ProxyProcesses
-from support import LAUNCHER, ROOT, DirectoryTest, run, running, wait_until, write
+from support import (
+    ETCD_OF_NEW_STACKS,
+    LAUNCHER,
+    ROOT,
+    DirectoryTest,
+    run,
+    running,
+    wait_until,
+    write,
+)
 
 pytestmark = [pytest.mark.suite(name="machines-proxy"), pytest.mark.machines]
 
@@ -65,7 +74,7 @@ class CheckTest(DirectoryTest):
 
     def test_clientsStayWhileAllMembersHangAndRecover(self) -> None:
         proxy = ProxyProcesses(self.directory, self.stack)
-        proxy.start("ETCD_36")
+        proxy.start(ETCD_OF_NEW_STACKS)
         held = proxy.await_clients_at(*proxy.names)
         for each in (signal.SIGSTOP, signal.SIGCONT):
             for etcd in proxy.etcds.values():
@@ -75,7 +84,7 @@ class CheckTest(DirectoryTest):
 
     def test_whileAllDisksAreSlowNoWriteFailsAndOnlyAHungMemberLosesItsClients(self) -> None:
         proxy = ProxyProcesses(self.directory, self.stack)
-        proxy.start("ETCD_36")
+        proxy.start(ETCD_OF_NEW_STACKS)
         held = proxy.await_clients_at(*proxy.names)
         follower = proxy.leader_last()[0]
         with proxy.slow_disks(list(proxy.names), 0.3):
@@ -88,7 +97,7 @@ class CheckTest(DirectoryTest):
 
     def test_aBlockedDatabaseCostsNoClientsWhileTheOtherMembersAreSlow(self) -> None:
         proxy = ProxyProcesses(self.directory, self.stack)
-        proxy.start("ETCD_36")
+        proxy.start(ETCD_OF_NEW_STACKS)
         held = proxy.await_clients_at(*proxy.names)
         follower, *others = proxy.leader_last()
         with Load(proxy, 10, keeps=False).sending(), proxy.slow_disks(others, 0.5), proxy.slow_disks([follower], 3):
@@ -97,7 +106,7 @@ class CheckTest(DirectoryTest):
 
     def test_aSlowMemberKeepsItsClientsAndGetsNoNewOnesUntilItHasRecovered(self) -> None:
         proxy = ProxyProcesses(self.directory, self.stack)
-        proxy.start("ETCD_36")
+        proxy.start(ETCD_OF_NEW_STACKS)
         held = proxy.await_clients_at(*proxy.names)
         follower, *others = proxy.leader_last()
         with Load(proxy, 10, keeps=False).sending(), proxy.slow_disks([follower], 0.5):
@@ -109,7 +118,7 @@ class CheckTest(DirectoryTest):
 
     def test_clientsLeaveAMemberWhoseDiskHasStopped(self) -> None:
         proxy = ProxyProcesses(self.directory, self.stack)
-        proxy.start("ETCD_36")
+        proxy.start(ETCD_OF_NEW_STACKS)
         held = proxy.await_clients_at(*proxy.names)
         follower, *others = proxy.leader_last()
         with proxy.slow_disks([follower], 600):
@@ -118,7 +127,7 @@ class CheckTest(DirectoryTest):
 
     def test_afterARestartAHungMemberGetsNoClients(self) -> None:
         proxy = ProxyProcesses(self.directory, self.stack)
-        proxy.start("ETCD_36")
+        proxy.start(ETCD_OF_NEW_STACKS)
         follower, *others = proxy.leader_last()
         proxy.etcds[follower].send_signal(signal.SIGSTOP)
         proxy.restart_haproxy()
@@ -132,7 +141,7 @@ class CheckTest(DirectoryTest):
 
     def test_itFindsTheSuccessorOfTheOnlyMemberWithoutWaitingForARound(self) -> None:
         proxy = ProxyProcesses(self.directory, self.stack)
-        proxy.start("ETCD_36", size=1, interval="1h")
+        proxy.start(ETCD_OF_NEW_STACKS, size=1, interval="1h")
         proxy.await_clients_at(proxy.first)
         old = proxy.etcdctl("member", "list").split(",")[0]
         self.assertIn("added", proxy.etcdctl("member", "add", "new", f"--peer-urls=http://{proxy.second}:2380"))
@@ -144,7 +153,7 @@ class CheckTest(DirectoryTest):
 
     def test_statusShowsTheTableWhileAwsDropsPackets(self) -> None:
         proxy = ProxyProcesses(self.directory, self.stack)
-        proxy.start("ETCD_36")
+        proxy.start(ETCD_OF_NEW_STACKS)
         patient = proxy.settings | {"ETCD_AWS_AWS_CALL_TIMEOUT": "1h", "ETCD_AWS_ONCE_TIMEOUT": "1h"}
         with dropping(NAMESPACE, f"INPUT -p tcp --dport {proxy.aws.url.rpartition(':')[2]}"):
             for form in ("text", "json"):
@@ -155,7 +164,7 @@ class CheckTest(DirectoryTest):
 
     def test_anHaproxyOf590dd1c4RestartsOnceForTheNewChecks(self) -> None:
         proxy = ProxyProcesses(self.directory, self.stack)
-        proxy.start("ETCD_36")
+        proxy.start(ETCD_OF_NEW_STACKS)
         proxy.periodic.kill()
         proxy.periodic.wait()
         released = ROOT / "src/test/resources/released/590dd1c4/stored/haproxy/haproxy.cfg"
@@ -180,7 +189,7 @@ class CheckTest(DirectoryTest):
                 return relay.recv(100).decode().split()[1]
 
         proxy = ProxyProcesses(self.directory, self.stack)
-        proxy.start("ETCD_36")
+        proxy.start(ETCD_OF_NEW_STACKS)
         proxy.periodic.kill()
         proxy.periodic.wait()
         released = ROOT / "src/test/resources/released/3a0f840b/stored/haproxy/haproxy.cfg"
@@ -198,7 +207,7 @@ class CheckTest(DirectoryTest):
 
     def test_aRenewedCertificateReachesTheCheckAndCutsNoConnection(self) -> None:
         proxy = ProxyProcesses(self.directory, self.stack)
-        proxy.start("ETCD_36")
+        proxy.start(ETCD_OF_NEW_STACKS)
         held = proxy.await_clients_at(*proxy.names)
         write(self.directory / "new.pem", (self.directory / f"{proxy.second}.pem").read_text()).rename(proxy.own)
         wait_until(lambda: "checks the members with the new certificate" in proxy.log.read_text(), proxy.log.read_text)
@@ -208,7 +217,7 @@ class CheckTest(DirectoryTest):
 
     def test_theExpiryOfTheProxysCertificateAndItsRenewalCutNoConnection(self) -> None:
         proxy = ProxyProcesses(self.directory, self.stack)
-        proxy.start("ETCD_36")
+        proxy.start(ETCD_OF_NEW_STACKS)
         held = proxy.await_clients_at(*proxy.names)
         proxy.expire_own_certificate(15)
         proxy.reset_kept_connections(proxy.third)
@@ -220,7 +229,7 @@ class CheckTest(DirectoryTest):
 
     def test_aFirewallThatDropsAllNewConnectionsCutsNoOpenOne(self) -> None:
         proxy = ProxyProcesses(self.directory, self.stack)
-        proxy.start("ETCD_36")
+        proxy.start(ETCD_OF_NEW_STACKS)
         held = proxy.await_clients_at(*proxy.names)
         with dropping(NAMESPACE, "INPUT -p tcp --syn --dport 2379"):
             proxy.reset_kept_connections(proxy.third)
@@ -230,7 +239,7 @@ class CheckTest(DirectoryTest):
 
     def test_itStartsAgainAfterItHasRefusedACertificate(self) -> None:
         proxy = ProxyProcesses(self.directory, self.stack)
-        proxy.start("ETCD_36")
+        proxy.start(ETCD_OF_NEW_STACKS)
         (self.directory / f"{WEAK}.pem").rename(proxy.own)
         wait_until(lambda: "has refused the new certificate" in proxy.log.read_text(), proxy.log.read_text)
         proxy.restart_haproxy()
@@ -238,7 +247,7 @@ class CheckTest(DirectoryTest):
 
     def test_aSecondHaproxyAndDeletedFilesCutNoConnection(self) -> None:
         proxy = ProxyProcesses(self.directory, self.stack)
-        proxy.start("ETCD_36")
+        proxy.start(ETCD_OF_NEW_STACKS)
         held = proxy.await_clients_at(*proxy.names)
         self.assertEqual(1, proxy.start_haproxy().wait(60))
         for file in self.directory.glob("*.sock"):
@@ -248,7 +257,7 @@ class CheckTest(DirectoryTest):
 
     def test_aLeavingMemberGetsClientsIfTheProxyReachesNoOther(self) -> None:
         proxy = ProxyProcesses(self.directory, self.stack)
-        proxy.start("ETCD_36")
+        proxy.start(ETCD_OF_NEW_STACKS)
         proxy.aws.ask("set-hooks true")
         proxy.aws.ask(f"retire {proxy.names[proxy.third]}")
         proxy.await_reasons({proxy.third: "it is about to leave"})
@@ -259,7 +268,7 @@ class CheckTest(DirectoryTest):
     def test_withoutTlsItServesAndEndsHaproxyOnlyForAnotherPort(self) -> None:
         proxy = ProxyProcesses(self.directory, self.stack)
         proxy.scheme = "http"
-        proxy.start("ETCD_36")
+        proxy.start(ETCD_OF_NEW_STACKS)
         self.assertEqual("OK\n", proxy.etcdctl("put", "greeting", "hello"))
         self.assertIsNone(proxy.haproxy.poll())
         proxy.periodic.kill()

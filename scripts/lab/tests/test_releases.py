@@ -108,7 +108,7 @@ class StorageTest(DirectoryTest):
         write(clone / "pom.xml", "<project>\n  <version>1.0.0</version>\n</project>\n")
         write(clone / "docs/upgrade-notes.md", "| 1.0.0 | | `--version` |\n")
         commit_all(clone)
-        tools = ("ETCD_36=unused", "JAVA_25=unused", f"LAB_PYTHON={sys.executable}")
+        tools = ("ETCD_37=unused", "JAVA_25=unused", f"LAB_PYTHON={sys.executable}")
         command = ("env", *tools, clone / "scripts/developer/record-release", "HEAD")
         self.assertIn("is recorded already", run(*command, code=1))
         write(listed, "")

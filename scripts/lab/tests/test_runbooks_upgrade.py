@@ -19,7 +19,7 @@ def broken_release(directory: Path) -> Release:
     archive = directory / "broken.tar.gz"
     etcd = directory / "broken"
     processor = Path("/bin/sh").read_bytes()[18:20]  # setup compares these bytes of the header
-    etcd.write_bytes(b"#!/bin/sh\n".ljust(18, b"#") + processor + b'\n[ "$1" = --version ] && echo "etcd Version: 3.6.99"\n')
+    etcd.write_bytes(b"#!/bin/sh\n".ljust(18, b"#") + processor + b'\n[ "$1" = --version ] && echo "etcd Version: 3.7.99"\n')
     etcd.chmod(0o755)
     run("tar", "-czf", archive, "-C", directory, "--transform=s|broken|etcd-linux-amd64/etcd|", etcd.name)
     return Release(archive, sha256(archive))
@@ -57,4 +57,4 @@ class EtcdUpgradeTest(unittest.TestCase):
             self.assertNotIn("\nupgraded\n", said)
             self.assertEqual(2, said.count("putting the old version and settings of etcd back"), said)
             cluster.await_healthy()
-            self.assertEqual({"3.6"}, versions(cluster))
+            self.assertEqual({"3.7"}, versions(cluster))

@@ -8,7 +8,15 @@ import pytest
 
 import runbooks
 from emulators.operator_machine import OperatorTest
-from support import LAUNCHER, LAUNCHER_SETTINGS, ROOT, SCRIPTS, run, sha256
+from support import (
+    ETCD_OF_NEW_STACKS,
+    LAUNCHER,
+    LAUNCHER_SETTINGS,
+    ROOT,
+    SCRIPTS,
+    run,
+    sha256,
+)
 
 pytestmark = [pytest.mark.suite(name="deploy-scripts"), pytest.mark.jar]
 
@@ -40,7 +48,7 @@ class SettingsCheckTest(OperatorTest):
         return said
 
     def test_theExampleOfTheManualReachesTheUserDataAndAWrongSettingChangesNothing(self) -> None:
-        self.deploy_stack("etcd-peers", code=0, Settings=EXAMPLE, **self.archive_of("ETCD_36"))
+        self.deploy_stack("etcd-peers", code=0, Settings=EXAMPLE, **self.archive_of(ETCD_OF_NEW_STACKS))
         self.assertIn(f" --settings '{EXAMPLE}'\n", self.aws.stack("etcd").properties("LaunchTemplate")["LaunchTemplateData"]["UserData"])
         for wrong, answer in (
             ("ETCD_AWS_CHANGES_RETENTION=72", "ETCD_AWS_CHANGES_RETENTION"),
@@ -52,7 +60,7 @@ class SettingsCheckTest(OperatorTest):
 
     def test_aNewEtcdMustHaveTheSettingsThatTheStackKeeps(self) -> None:
         self.aws.add_stack("etcd", "CREATE_COMPLETE").parameters = {"Settings": "ETCD_ENABLE_V2=false"}
-        said = self.deploy_stack("etcd-peers", code=2, **self.archive_of("ETCD_36"))
+        said = self.deploy_stack("etcd-peers", code=2, **self.archive_of(ETCD_OF_NEW_STACKS))
         self.assertIn("this version of etcd has no setting ETCD_ENABLE_V2", said)
         self.assertEqual(0, self.client("s3").list_objects_v2(Bucket="here")["KeyCount"])
 

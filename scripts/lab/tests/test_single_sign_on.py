@@ -12,7 +12,15 @@ from emulators.account_server import MODELS
 from emulators.signin_service import CACHED, REFRESHED, SigninService
 from emulators.sso_portal import ACCESS_KEY, SESSION_TOKEN, SsoPortal, log_in
 from server import Aws, listen, reset_moto, serve
-from support import LAUNCHER, LAUNCHER_SETTINGS, ROOT, DirectoryTest, run, write
+from support import (
+    ETCD_OF_NEW_STACKS,
+    LAUNCHER,
+    LAUNCHER_SETTINGS,
+    ROOT,
+    DirectoryTest,
+    run,
+    write,
+)
 
 pytestmark = [pytest.mark.suite(name="node-scripts"), pytest.mark.jar]
 
@@ -37,7 +45,7 @@ class SingleSignOnTest(DirectoryTest):
     def etcd_aws(self, *arguments: str, code: int | None, **variables: str) -> str:
         """Without the variables of this process, which may have credentials. Lists the classes that it loads in the file `classes`."""
         self.signers.clear()
-        environment = LAUNCHER_SETTINGS | {"HOME": str(self.directory), "PATH": f"{os.environ['ETCD_36']}/bin:{os.environ['PATH']}"}
+        environment = LAUNCHER_SETTINGS | {"HOME": str(self.directory), "PATH": f"{os.environ[ETCD_OF_NEW_STACKS]}/bin:{os.environ['PATH']}"}
         environment |= {"AWS_ENDPOINT_URL": self.url, "AWS_ENDPOINT_URL_SSO": self.portal.url, "AWS_ENDPOINT_URL_SSO_OIDC": self.portal.url}
         environment |= {"AWS_ENDPOINT_URL_SIGNIN": self.signin.url}
         environment |= {"AWS_EC2_METADATA_DISABLED": "true", "AWS_EC2_METADATA_SERVICE_ENDPOINT": self.aws.instances[0]["metadata"]}
@@ -63,7 +71,7 @@ class SingleSignOnTest(DirectoryTest):
         log_in(self.directory, "valid", 1)
         self.etcd_aws("snapshot", "export", "s3://backup/etcd-1", f"{self.directory}/etcd.db", code=0, AWS_PROFILE="session")
         self.assertEqual({(ACCESS_KEY, SESSION_TOKEN)}, self.signers)
-        self.assertIn('"revision":5', run(f"{os.environ['ETCD_36']}/bin/etcdutl", "snapshot", "status", self.directory / "etcd.db", "-w", "json"))
+        self.assertIn('"revision":5', run(f"{os.environ[ETCD_OF_NEW_STACKS]}/bin/etcdutl", "snapshot", "status", self.directory / "etcd.db", "-w", "json"))
 
     def test_anEndedLoginSaysToLogInAgain(self) -> None:
         self.portal.session_ended = True

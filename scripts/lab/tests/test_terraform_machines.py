@@ -22,12 +22,12 @@ from emulators.first_boot import (
     attach_volume,
     bundle_with_java,
 )
-from emulators.machine_image import ETCD_OF_NEW_STACKS, etcd_release
+from emulators.machine_image import etcd_release
 from emulators.opentofu import EXAMPLE, ProviderAws, Workspace, ask_moto
 from emulators.role_policy import Access, access_of
 from nodes import SUBNET, Machine, new_volume
 from server import service_of
-from support import ROOT, DirectoryTest, run, wait_until, write
+from support import ETCD_OF_NEW_STACKS, ROOT, DirectoryTest, run, wait_until, write
 
 pytestmark = [pytest.mark.suite(name="machines-terraform"), pytest.mark.machines]
 

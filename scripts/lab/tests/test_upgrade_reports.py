@@ -14,12 +14,11 @@ from emulators.cloudwatch_cbor import PATH, PROTOCOL, decode
 from emulators.machine_image import (
     DEB,
     ETCD_ARCHIVE,
-    ETCD_OF_NEW_STACKS,
     ROOTFS,
     etcd_release,
 )
 from nodes import AWS_ADDRESS, AWS_PORT, AWS_URL, Cloud
-from support import run, wait_until
+from support import ETCD_OF_NEW_STACKS, run, wait_until
 from test_alarms import ALARMS
 from tools import releases
 

@@ -84,7 +84,7 @@ def slow_unit_tests(name: str, features: str, tags: str = "") -> Suite:
 ARCHIVE = "JVM_ARCHIVE=target/etcd-aws.archive scripts/etcd-aws --launcher-archive"
 
 # Debian's etcd needs no compiler. The suites of the features run the same tests with the etcd of new stacks.
-WITH_ETCD_OF_COMMIT = 'unset ETCD_36; PATH="$ETCD_OF_COMMIT/bin:$PATH"; '
+WITH_ETCD_OF_COMMIT = 'unset ETCD_37; PATH="$ETCD_OF_COMMIT/bin:$PATH"; '
 # Another suite runs beside the unit tests, so a second process would only load and compile everything again.
 ONE_PROCESS = "-Dsurefire.forks=1"
 

@@ -24,12 +24,12 @@ public final class Tools {
     public enum Etcd {
         V3_4,
         V3_5,
-        V3_7,
+        V3_6,
         /** The release that new stacks get. Without the lab's tools, the one on the PATH. */
         CURRENT;
 
         public String binary(String program) {
-            String variable = this == CURRENT ? "ETCD_36" : name().replace("V3_", "ETCD_3");
+            String variable = this == CURRENT ? "ETCD_37" : name().replace("V3_", "ETCD_3");
             if (this == CURRENT && System.getenv(variable) == null) {
                 return onPath(program).toString();
             }

@@ -55,7 +55,7 @@ class BadDayRestoreIT extends RestoringTest {
 
     @Test
     void aSnapshotOfALaterEtcdLeavesTheHealthyClusterAlone() throws IOException {
-        LabNode later = groupOf(1, Etcd.V3_7).serving().node(0);
+        LabNode later = groupOf(1, Etcd.CURRENT).serving().node(0);
         Path file = directory.resolve("later.db");
         Awaitility.await("the storage version")
                 .until(() -> later.etcdctl("endpoint", "status", "-w", "json")
@@ -64,7 +64,7 @@ class BadDayRestoreIT extends RestoringTest {
         later.etcdctl("snapshot", "save", file.toString()).succeeded();
         later.terminate();
         Files.move(later.directory(), directory.resolve("later"));
-        LabNode node = aloneWithASnapshot();
+        LabNode node = withASnapshot(groupOf(1, Etcd.V3_6), it -> {}).running().get(0);
 
         assertEnds(8, "upgrade it first", restore(node, file + " --replace --dry-run"));
         assertEnds(8, "upgrade it first", restore(node, file + " --replace"));

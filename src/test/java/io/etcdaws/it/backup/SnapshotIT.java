@@ -56,7 +56,6 @@ class SnapshotIT extends WholeProgramTest {
         saveListAndVerify(Etcd.CURRENT);
     }
 
-    /** The deployment tests cover 3.7. */
     @Test
     void verifiesASnapshotOfAnEtcdWithoutEtcdutl() {
         saveListAndVerify(Etcd.V3_4);

@@ -103,23 +103,23 @@ class DrillFaultIT extends RecordingTest {
 
     @Test
     void anEtcdThatIsBrokenOrOlderOrFailsOnceDoesNotFailTheSnapshot() throws IOException {
-        LabGroup group = groupOf(1, Etcd.V3_7).serving();
+        LabGroup group = groupOf(1, Etcd.CURRENT).serving();
         LabNode node = backedUp(group.node(0));
         new KeyClient(node).write("key", "value");
         node.run("snapshot", "save").succeeded();
         String withoutData = "exec REAL \"$@\" --data-dir=/dev/null/data";
 
-        wrap(node, Etcd.V3_7, "etcd", withoutData);
+        wrap(node, Etcd.CURRENT, "etcd", withoutData);
         assertEnds(8, "an empty database of the same size fails here, too", verify(node));
         assertNoDrillHasFailed(group);
 
         Files.delete(bin().resolve("etcd"));
-        assertEnds(8, "it is of version 3.7, and etcd 3.6 is installed here", verify(node.withEtcd(Etcd.CURRENT)));
+        assertEnds(8, "it is of version 3.7, and etcd 3.6 is installed here", verify(node.withEtcd(Etcd.V3_6)));
         assertNoDrillHasFailed(group);
 
         wrap(
                 node,
-                Etcd.V3_7,
+                Etcd.CURRENT,
                 "etcd",
                 "[[ $1 != --config-file* ]] && mkdir \"$0.failed\" && " + withoutData + "\nexec REAL \"$@\"");
         assertSays(verify(node).succeeded(), "has the same keys as the cluster");

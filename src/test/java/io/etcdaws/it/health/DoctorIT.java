@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("status")
 class DoctorIT extends WholeProgramTest {
     @ParameterizedTest
-    @CsvSource({"V3_5, 3.6, is too old for an upgrade to 3.6", "CURRENT, 3.7, ok    upgrade: ready for the upgrade"})
+    @CsvSource({"V3_5, 3.6, is too old for an upgrade to 3.6", "V3_6, 3.7, ok    upgrade: ready for the upgrade"})
     void saysWhetherEtcdCanBeUpgraded(Etcd version, String target, String finding) {
         LabNode node = groupOf(1, version).serving().node(0).knowingItsData();
 
@@ -50,7 +50,7 @@ class DoctorIT extends WholeProgramTest {
 
     @Test
     void namesBothVersionsIfAReplacementHasAnEtcdThatIsTooOld() {
-        LabGroup group = groupOf(1).serving();
+        LabGroup group = groupOf(1, Etcd.V3_6).serving();
         group.cloud().setDesired(2);
         LabNode replacement = group.launch().knowingItsData().withEtcd(Etcd.V3_5);
         replacement.decideAndStartEtcd();
@@ -65,7 +65,7 @@ class DoctorIT extends WholeProgramTest {
                         + ".*\n +etcd-aws setup --again --etcd 3\\.6\\.\\d+\n",
                 said);
 
-        replacement.withEtcd(Etcd.CURRENT).decideAndStartEtcd();
+        replacement.withEtcd(Etcd.V3_6).decideAndStartEtcd();
         Awaitility.await("the replacement")
                 .until(() -> replacement.etcdctl("endpoint", "status").exitCode() == 0);
         assertMatches("ok    versions: etcd 3\\.6", replacement.run("doctor").stdout());
@@ -86,7 +86,7 @@ class DoctorIT extends WholeProgramTest {
         String[] export = {
             "snapshot", "export", "latest", directory.resolve("export.db").toString()
         };
-        String fix = "To fix: copy etcdutl of etcd 3.6.";
+        String fix = "To fix: copy etcdutl of etcd 3.7.";
 
         assertMatches(
                 "warn  versions: etcdutl is not on the PATH.*" + fix,

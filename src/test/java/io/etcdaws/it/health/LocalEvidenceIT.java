@@ -138,7 +138,7 @@ class LocalEvidenceIT extends WholeProgramTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"V3_4", "V3_5", "V3_7"})
+    @EnumSource(names = {"V3_4", "V3_5", "CURRENT"})
     void aMemberWithACertificateOfAnotherAuthorityQuotesTheHandshake(Etcd version) throws IOException {
         LabGroup group = groupOf(3, version);
         Certificates right = Certificates.create(directory, group);

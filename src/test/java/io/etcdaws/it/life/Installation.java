@@ -63,8 +63,8 @@ final class Installation {
         node.withEtcd(
                 switch (setUp.etcd()) {
                     case V3_5 -> Etcd.V3_5;
-                    case V3_6 -> Etcd.CURRENT;
-                    case V3_7 -> Etcd.V3_7;
+                    case V3_6 -> Etcd.V3_6;
+                    case V3_7 -> Etcd.CURRENT;
                 });
         if (setUp.addresses() == Addresses.IPV6) {
             node.listening("http", 4001, "http", 7001)

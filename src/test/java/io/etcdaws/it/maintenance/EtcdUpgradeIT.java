@@ -46,7 +46,7 @@ class EtcdUpgradeIT extends WholeProgramTest {
         assertFalse(after.contains("write-ahead log"), after);
         // The lab's 3.5 is older than the release that the manual and doctor require.
         assertTrue(after.contains("install " + releaseBefore36() + " on all nodes"), after);
-        restartWith(Etcd.CURRENT, node);
+        restartWith(Etcd.V3_6, node);
         assertEquals("greeting\nhello\n", node.etcdctl("get", "greeting").succeeded());
     }
 
@@ -59,7 +59,7 @@ class EtcdUpgradeIT extends WholeProgramTest {
         Path original = directory.resolve("original");
         node.killEtcd();
         Processes.run("cp -a " + node.dataDirectory() + " " + original);
-        node.withEtcd(Etcd.CURRENT).startEtcd();
+        node.withEtcd(Etcd.V3_6).startEtcd();
         Awaitility.await("the panic of 3.6")
                 .until(() -> Files.readString(node.directory().resolve(NodeServices.ETCD_LOG))
                         .contains("panic: detected disallowed v2 WAL"));

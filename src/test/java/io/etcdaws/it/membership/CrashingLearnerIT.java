@@ -76,7 +76,7 @@ class CrashingLearnerIT extends WholeProgramTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"V3_4", "V3_5", "CURRENT", "V3_7"})
+    @ValueSource(strings = {"V3_4", "V3_5", "V3_6", "CURRENT"})
     void aCrashThatNoRoundHasSeenDelaysTheVote(Tools.Etcd version) {
         LabGroup group = groupOf(1, version).serving();
         LabNode voter = group.node(0);
@@ -95,7 +95,7 @@ class CrashingLearnerIT extends WholeProgramTest {
 
     /** etcd closes its connections when it applies a snapshot, which must not look like a crash. */
     @ParameterizedTest
-    @ValueSource(strings = {"V3_4", "V3_5", "CURRENT", "V3_7"})
+    @ValueSource(strings = {"V3_4", "V3_5", "V3_6", "CURRENT"})
     void aLearnerThatHasOnlyReceivedASnapshotVotesAtOnce(Tools.Etcd version) {
         LabGroup group = groupOf(1, version, "--snapshot-count=100").serving();
         LabNode voter = group.node(0);

@@ -88,7 +88,7 @@ class UnreachableMemberIT extends WholeProgramTest {
 
     /** Only etcd on the other node can then say that it has reached the learner. */
     @ParameterizedTest
-    @ValueSource(strings = {"V3_4", "V3_5", "CURRENT", "V3_7"})
+    @ValueSource(strings = {"V3_4", "V3_5", "V3_6", "CURRENT"})
     void besideAMemberWithoutPeriodicModeItPromotesItselfOnceItIsReached(Tools.Etcd version) {
         LabGroup group = groupOf(1, version);
         group.node(0).behindFirewall();

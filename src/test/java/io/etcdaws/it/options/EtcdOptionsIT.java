@@ -55,7 +55,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("etcd-options")
 class EtcdOptionsIT {
     private static final Map<Tools.Etcd, String> VERSIONS =
-            Map.of(Tools.Etcd.V3_4, "3.4", Tools.Etcd.V3_5, "3.5", Tools.Etcd.CURRENT, "3.6", Tools.Etcd.V3_7, "3.7");
+            Map.of(Tools.Etcd.V3_4, "3.4", Tools.Etcd.V3_5, "3.5", Tools.Etcd.V3_6, "3.6", Tools.Etcd.CURRENT, "3.7");
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     private Path directory = Path.of("unset");

@@ -30,7 +30,7 @@ public final class SetupArguments {
             text(
                     "--etcd",
                     "VERSION|SOURCE",
-                    "Install this version of etcd, such as 3.6.18, from its release on GitHub; or a release"
+                    "Install this version of etcd, such as 3.7.5, from its release on GitHub; or a release"
                             + " archive. Default: the installed etcd."),
             text(
                     "--etcd-sha256",

@@ -35,7 +35,7 @@ public record SetupCommand(SetupHost.Opener hosts, TakeOverCluster.Opener cluste
                         "A SOURCE is a file, an https:// URL or s3://BUCKET/KEY.",
                         "Exit codes: 0 success, 1 failure, 2 wrong usage.")
                 .withOptions(SetupArguments.ALL.toArray(Option<?>[]::new))
-                .withExample("setup --etcd 3.6.18", "Install etcd, and make this machine a member.")
+                .withExample("setup --etcd 3.7.5", "Install etcd, and make this machine a member.")
                 .withExample("setup --take-over --dry-run", "Show how the etcd on this machine would be taken over.")
                 .withExample("setup --again --metrics --dry-run", "Show what one more option would change.");
     }
