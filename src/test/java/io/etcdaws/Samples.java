@@ -84,7 +84,7 @@ public final class Samples {
             new OwnLifecycle(empty(), M0, false, LifecycleHookState.UNKNOWN, LastSnapshotState.IMPOSSIBLE),
             ActionResults.NONE);
 
-    private static final PeriodicWaits NO_WAITS = new PeriodicWaits(Map.of(), empty(), empty());
+    private static final PeriodicWaits NO_WAITS = PeriodicWaits.NONE;
 
     private Samples() {}
 

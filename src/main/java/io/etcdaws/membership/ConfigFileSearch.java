@@ -1,6 +1,6 @@
 package io.etcdaws.membership;
 
-import io.etcdaws.membership.peersfile.EtcdStartLock;
+import io.etcdaws.membership.peersfile.NoteFile;
 import io.etcdaws.membership.peersfile.PeersFileParser;
 import io.etcdaws.membership.rules.initial.BootstrapIdCalculator;
 import io.etcdaws.model.DataDirectory;
@@ -10,22 +10,17 @@ import io.etcdaws.model.etcd.EtcdConfigFile.Source;
 import io.etcdaws.model.etcd.InitialCluster;
 import io.etcdaws.platform.datadir.EtcdData;
 import io.etcdaws.platform.etcd.options.EtcdCommand;
-import io.etcdaws.platform.files.FileErrors;
 import io.etcdaws.platform.files.SizeLimitedReader;
-import io.etcdaws.platform.files.SymlinkSafeFile;
 import io.etcdaws.platform.os.SystemdQuery;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.regex.Pattern;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Finds an {@link EtcdConfigFile}. The search only runs while etcd has no data, or has the data of a cluster that it has formed alone. */
 final class ConfigFileSearch {
 
-    private static final Logger log = LoggerFactory.getLogger(ConfigFileSearch.class);
     private static final Pattern IN_UNIT = Pattern.compile("(?: --?config-file[= ]|\\bETCD_CONFIG_FILE=)(/[^\\s;\"]+)");
     private static final Pattern INITIAL_CLUSTER = Pattern.compile("(?m)^[^#\n]*initial-cluster\"?:[ \"']*\\w");
 
@@ -33,7 +28,7 @@ final class ConfigFileSearch {
     private final Path peersFile;
 
     /** The file that gets the line {@code CLUSTER PATH} when etcd-aws stops etcd, so that other processes know the cause of the stop. */
-    private final Path note;
+    private final NoteFile note;
 
     private Optional<String> lineForNote = Optional.empty();
     private Optional<Identity> runsWithoutFile = Optional.empty();
@@ -42,7 +37,7 @@ final class ConfigFileSearch {
     ConfigFileSearch(EtcdData data, Path peersFile) {
         this.data = data;
         this.peersFile = peersFile;
-        this.note = EtcdStartLock.beside(peersFile, ".ignored");
+        this.note = NoteFile.beside(peersFile, ".ignored");
     }
 
     /** Returns etcd's own configuration file, or empty if none is found. It is also empty if this user lacks the permission to find out. */
@@ -69,13 +64,9 @@ final class ConfigFileSearch {
         String prefix = own.cluster() + " ";
         Optional<EtcdCommand> given = data.commandOfEtcd();
         if (given.isEmpty()) {
-            return new SymlinkSafeFile(note)
-                    .readText(64 * SizeLimitedReader.KIB)
-                    .lines()
-                    .limit(1)
+            return note.read(text -> text.lines().toList().get(0))
                     .filter(line -> line.startsWith(prefix))
-                    .map(line -> new EtcdConfigFile(line.substring(prefix.length()), Source.STOPPED_PROCESS, first))
-                    .findFirst();
+                    .map(line -> new EtcdConfigFile(line.substring(prefix.length()), Source.STOPPED_PROCESS, first));
         }
         Optional<Path> file = given.get().configurationFile().filter(it -> !isPeersFile(it));
         runsWithoutFile = file.isEmpty() ? Optional.of(own) : Optional.empty();
@@ -101,12 +92,12 @@ final class ConfigFileSearch {
     }
 
     /** Returns the command line and variables of etcd's unit. Before a start of etcd, this process has etcd's variables, so they are checked first. */
-    private static String describeUnit() throws IOException {
-        String variable = System.getenv("ETCD_CONFIG_FILE");
-        if (variable != null) {
-            return "ETCD_CONFIG_FILE=" + variable;
-        }
-        return SystemdQuery.output("systemctl", "show", "--property=ExecStart,Environment", "etcd.service");
+    private static String describeUnit() {
+        return Optional.ofNullable(System.getenv("ETCD_CONFIG_FILE"))
+                .map(file -> "ETCD_CONFIG_FILE=" + file)
+                .or(() -> SystemdQuery.answer(
+                        SystemdQuery.LIMIT, "systemctl", "show", "--property=ExecStart,Environment", "etcd.service"))
+                .orElse("");
     }
 
     private boolean isPeersFile(Path file) {
@@ -119,12 +110,7 @@ final class ConfigFileSearch {
 
     /** Notes etcd's configuration file before etcd is stopped. A failure is only logged, because a full disk must not prevent the stop. */
     synchronized void remember() {
-        try {
-            if (lineForNote.isPresent()) {
-                new SymlinkSafeFile(note).replace(lineForNote.get());
-            }
-        } catch (IOException e) {
-            log.warn("cannot note etcd's configuration file beside the peers file: {}", FileErrors.describe(e));
-        }
+        lineForNote.ifPresent(line ->
+                NoteFile.orWarn("cannot note etcd's configuration file beside the peers file", () -> note.write(line)));
     }
 }

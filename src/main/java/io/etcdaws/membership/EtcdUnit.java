@@ -211,7 +211,7 @@ record EtcdUnit(
         return runsEtcdDirectly() && !word.matches("\\$\\w+") ? Stream.of(expanded) : wordsOf(expanded).stream();
     }
 
-    private static List<String> valuesOf(String property, String unit) {
+    static List<String> valuesOf(String property, String unit) {
         return unit.lines()
                 .filter(line -> line.startsWith(property + "="))
                 .map(line -> line.substring(property.length() + 1))

@@ -23,22 +23,15 @@ record EtcdUnitStatus(String shown, String logged) {
 
     /** Returns empty if systemd does not run, or if its etcd does not read this peers file. */
     static Optional<EtcdUnitStatus> read(Path peersFile) {
-        String shown = SystemdQuery.outputOrEmpty(
-                "systemctl",
-                "show",
-                "--property=ExecStart,Environment,EnvironmentFiles,ActiveState,SubState,Result,ExecMainCode,ExecMainStatus,MemoryMax,MemoryLimit",
-                "etcd.service");
-        return EtcdUnit.among(shown, peersFile)
-                .map(any -> new EtcdUnitStatus(
+        String properties =
+                "ExecStart,Environment,EnvironmentFiles,ActiveState,SubState,Result,ExecMainCode,ExecMainStatus,MemoryMax,MemoryLimit";
+        String journal = "journalctl --unit=etcd --identifier=systemd --boot --since=-10min --output=cat --quiet";
+        return SystemdQuery.answer(SystemdQuery.LIMIT, "systemctl", "show", "--property=" + properties, "etcd.service")
+                .filter(shown -> EtcdUnit.among(shown, peersFile).isPresent())
+                .map(shown -> new EtcdUnitStatus(
                         shown,
-                        SystemdQuery.outputOrEmpty(
-                                "journalctl",
-                                "--unit=etcd",
-                                "--identifier=systemd",
-                                "--boot",
-                                "--since=-10min",
-                                "--output=cat",
-                                "--quiet")));
+                        SystemdQuery.answer(SystemdQuery.LIMIT, journal.split(" ", -1))
+                                .orElse("")));
     }
 
     Unit unit() {
@@ -96,10 +89,6 @@ record EtcdUnitStatus(String shown, String logged) {
     }
 
     private String valueOf(String property) {
-        return shown.lines()
-                .filter(line -> line.startsWith(property + "="))
-                .map(line -> line.substring(property.length() + 1))
-                .findFirst()
-                .orElse("");
+        return String.join("", EtcdUnit.valuesOf(property, shown));
     }
 }

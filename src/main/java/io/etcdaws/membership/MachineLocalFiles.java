@@ -2,6 +2,7 @@ package io.etcdaws.membership;
 
 import io.etcdaws.membership.peersfile.CustomNamePlacementFile;
 import io.etcdaws.membership.peersfile.EtcdStartLock;
+import io.etcdaws.membership.peersfile.NoteFile;
 import io.etcdaws.membership.peersfile.PeersFile;
 import io.etcdaws.membership.peersfile.PeersFileParser;
 import io.etcdaws.membership.peersfile.RebuildHistory;
@@ -38,7 +39,6 @@ import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
@@ -81,11 +81,9 @@ final class MachineLocalFiles implements LocalFiles {
         this.peersFile = peersFile;
         this.peersFileSettings = settings.local().peersFile();
         this.data = settings.local().dataDirectory().data();
-        this.lock = new EtcdStartLock(settings.local().peersFile().path());
-        this.placements =
-                new CustomNamePlacementFile(settings.local().peersFile().path());
-        this.configFile =
-                new ConfigFileSearch(data, settings.local().peersFile().path());
+        this.lock = new EtcdStartLock(peersFileSettings.path());
+        this.placements = new CustomNamePlacementFile(peersFileSettings.path());
+        this.configFile = new ConfigFileSearch(data, peersFileSettings.path());
         this.nextStart = new NextEtcdStartReader(settings);
         this.credentials = new CredentialFiles(settings.etcd());
         this.renewed = renewed;
@@ -143,16 +141,15 @@ final class MachineLocalFiles implements LocalFiles {
                 placements.read());
     }
 
-    /** The detail is {@code SECONDS STAMP}. A time in the near future counts, too, because the clock may have been set in either direction. */
+    /** The detail is {@code SECONDS STAMP}. */
     private EarlierStart.Founding foundingIn(StartNote note, Instant now) {
         if (!note.detail().matches("\\d{1,12} \\S+")) {
             return new EarlierStart.Founding(note, false, false);
         }
         String[] words = note.detail().split(" ", 2);
-        Duration age = Duration.between(Instant.ofEpochSecond(Long.parseLong(words[0])), now)
-                .abs();
-        return new EarlierStart.Founding(
-                note, new UnusedDataDirectory(data).isAsAt(words[1]), age.compareTo(EarlierStart.Founding.RECENT) < 0);
+        boolean recent =
+                NoteFile.isWithin(EarlierStart.Founding.RECENT, Instant.ofEpochSecond(Long.parseLong(words[0])), now);
+        return new EarlierStart.Founding(note, new UnusedDataDirectory(data).isAsAt(words[1]), recent);
     }
 
     private StartNoteFile fileOf(StartNote.Kind kind) {
@@ -253,33 +250,22 @@ final class MachineLocalFiles implements LocalFiles {
 
     @Override
     public void store(CustomNamePlacements known) {
-        try {
-            placements.write(known);
-        } catch (IOException e) {
-            log.warn("cannot store the instances of the members beside the peers file: {}", FileErrors.describe(e));
-        }
+        NoteFile.orWarn(
+                "cannot store the instances of the members beside the peers file", () -> placements.write(known));
     }
 
     @Override
     public void recordConfirmation() {
-        try {
-            new RestoreConfirmationFile(peersFileSettings.path()).write(Threads.wallClock());
-        } catch (IOException e) {
-            log.warn(
-                    "cannot note beside the peers file that this node confirms the restore: {}",
-                    FileErrors.describe(e));
-        }
+        NoteFile.orWarn(
+                "cannot note beside the peers file that this node confirms the restore",
+                () -> new RestoreConfirmationFile(peersFileSettings.path()).write(Threads.wallClock()));
     }
 
     @Override
     public void note(StartNote.Kind kind, ClusterId cluster, String detail) {
-        try {
-            fileOf(kind).write(cluster, detail);
-        } catch (IOException e) {
-            log.warn(
-                    "cannot write a note beside the peers file, so a later start of etcd is checked less: {}",
-                    FileErrors.describe(e));
-        }
+        NoteFile.orWarn(
+                "cannot write a note beside the peers file, so a later start of etcd is checked less",
+                () -> fileOf(kind).write(cluster, detail));
     }
 
     @Override
@@ -290,11 +276,9 @@ final class MachineLocalFiles implements LocalFiles {
 
     @Override
     public void forget(StartNote.Kind kind) {
-        try {
-            fileOf(kind).delete();
-        } catch (IOException e) {
-            log.warn("cannot delete an outdated note beside the peers file: {}", FileErrors.describe(e));
-        }
+        NoteFile.orWarn(
+                "cannot delete an outdated note beside the peers file",
+                () -> fileOf(kind).delete());
     }
 
     @Override

@@ -71,15 +71,8 @@ final class NextEtcdStartReader {
 
     private NextEtcdStart readNow(Duration limit) {
         Path peersFile = settings.local().peersFile().path();
-        Optional<String> shown = SystemdQuery.runs()
-                ? SystemdQuery.answer(
-                        limit,
-                        "systemctl",
-                        "show",
-                        "--property=" + EtcdUnit.PROPERTIES,
-                        "etcd.service",
-                        "etcd*.service")
-                : Optional.empty();
+        Optional<String> shown = SystemdQuery.answer(
+                limit, "systemctl", "show", "--property=" + EtcdUnit.PROPERTIES, "etcd.service", "etcd*.service");
         Optional<EtcdUnit> unit = shown.flatMap(it -> EtcdUnit.among(it, peersFile));
         Optional<String> defaults = unit.filter(EtcdUnit::hasAllVariables)
                 .flatMap(any -> SystemdQuery.answer(limit, "systemctl", "show-environment"));

@@ -82,6 +82,11 @@ public final class ClusterFinder {
         return clusters;
     }
 
+    /** The cluster of an etcd that runs, whether or not it has had a quorum. */
+    public static Optional<ClusterId> clusterOf(PeerState state) {
+        return state.reportedCluster().or(() -> waitsFor(state));
+    }
+
     /** The cluster of an etcd that runs but has had no quorum since its start. */
     public static Optional<ClusterId> waitsFor(PeerState state) {
         if (state instanceof PeerState.Forming forming) {

@@ -140,6 +140,10 @@ public record ClusterView(
         return stateOf(member) instanceof PeerState.Serving serving ? serving.database() : DatabaseStatus.UNKNOWN;
     }
 
+    public DatabaseStatus databaseOfLeader() {
+        return leader.flatMap(this::find).map(this::databaseOf).orElse(DatabaseStatus.UNKNOWN);
+    }
+
     /** Whether etcd refuses writes, because the database of a member has reached its quota. */
     public boolean noSpace() {
         return members.stream().map(this::databaseOf).anyMatch(DatabaseStatus::noSpace);

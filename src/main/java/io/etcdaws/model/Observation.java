@@ -9,6 +9,7 @@ import io.etcdaws.model.aws.LifecycleHookState;
 import io.etcdaws.model.aws.LifecycleState;
 import io.etcdaws.model.aws.LifecycleTransition;
 import io.etcdaws.model.aws.LocalNode;
+import io.etcdaws.model.aws.TerminationNotice;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.LocalEtcdEvidence;
@@ -198,6 +199,23 @@ public record Observation(
 
     public boolean waitsAt(LifecycleTransition transition) {
         return lifecycle().filter(state -> state.waitsAt(transition)).isPresent();
+    }
+
+    public Optional<TerminationNotice> notice() {
+        return process.lifecycle().notice();
+    }
+
+    /** Returns whether this process has put the peers file in place. */
+    public boolean isSettled() {
+        return process.actions().settled();
+    }
+
+    public PromotionCheckResult promotionCheck() {
+        return process.actions().promotionCheck();
+    }
+
+    public StoppedEtcdExamination examination() {
+        return dataDirectory().examination();
     }
 
     public LifecycleHookState hooks() {

@@ -1,7 +1,7 @@
 package io.etcdaws.simulation;
 
 import io.etcdaws.Samples;
-import io.etcdaws.membership.round.history.GroupObservationHistory;
+import io.etcdaws.membership.round.GroupObservationHistory;
 import io.etcdaws.membership.round.ports.RoundResult;
 import io.etcdaws.membership.rules.Decider;
 import io.etcdaws.membership.rules.PlanRules;
@@ -85,7 +85,7 @@ final class PlanDecidesLikePeriodicMode extends Invariant {
                         .map(it -> InstanceSighting.once(it.instance(), it.state(), it.inGroup(), it.lastRead()))));
         ObservedHistory history = GroupObservationHistory.blank()
                 .withScan(seen.group(), seen.history().stability().scannedAt())
-                .withMembers(once)
+                .withPeers(once, true)
                 .forRules(seen.pause());
         OwnLifecycle own = seen.process().lifecycle();
         LifecycleHookState hooks = LifecycleHookState.UNKNOWN.in(own.hooks().state(), seen.now());

@@ -2,6 +2,7 @@ package io.etcdaws.membership.compare;
 
 import io.etcdaws.membership.change.ChangeOutcome;
 import io.etcdaws.membership.peersfile.ComparedVotersStore;
+import io.etcdaws.membership.peersfile.NoteFile;
 import io.etcdaws.membership.report.InterventionListener;
 import io.etcdaws.membership.rules.comparison.ComparisonFindings;
 import io.etcdaws.membership.rules.comparison.ComparisonSchedule;
@@ -20,11 +21,9 @@ import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.model.time.MonotonicTime;
 import io.etcdaws.platform.config.Settings;
 import io.etcdaws.platform.etcd.EtcdException;
-import io.etcdaws.platform.files.FileErrors;
 import io.etcdaws.platform.jobs.Job;
 import io.etcdaws.platform.jobs.JobContext;
 import io.etcdaws.platform.jobs.JobDependencies;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -146,8 +145,13 @@ public record CompareDataJob(
                                     dependencies.client().endCorrupt(dependencies.own(seen), named))));
         }
         ComparisonFindings after = before.after(comparison, seen.now());
-        keep(after.agreement());
-        after.lasting().filter(it -> !stored.equals(Optional.of(it))).ifPresent(this::store);
+        NoteFile.orWarn(
+                "cannot note the result of the comparison in etcd's data directory, so a restore will not know it",
+                () -> verdicts.keepVerdict(after.agreement()));
+        after.lasting()
+                .filter(it -> !stored.equals(Optional.of(it)))
+                .ifPresent(it -> NoteFile.orWarn(
+                        "cannot note the voters of the last comparison beside the peers file", () -> store.write(it)));
         boolean decides = comparison.showsDifference() || !comparison.majority().isEmpty();
         logResult(comparison, after, known.decided() && !decides);
         after.newProof(before, view)
@@ -155,25 +159,6 @@ public record CompareDataJob(
                         seen, proof, new ChangeOutcome.Changed(view.members(), "its data differs")));
         return state ->
                 new State(after, known.schedule().started(seen, view), state.alarm(), state.awayAt(), false, decides);
-    }
-
-    private void keep(OwnDataAgreement verdict) {
-        try {
-            verdicts.keepVerdict(verdict);
-        } catch (IOException e) {
-            log.warn(
-                    "cannot note the result of the comparison in etcd's data directory, so a restore will not know it: {}",
-                    FileErrors.describe(e));
-        }
-    }
-
-    /** Stores the voters of the last verdict. A failure is only logged, because a full disk must not lose the verdict. */
-    private void store(LastComparedVoters lastComparedVoters) {
-        try {
-            store.write(lastComparedVoters);
-        } catch (IOException e) {
-            log.warn("cannot note the voters of the last comparison beside the peers file: {}", FileErrors.describe(e));
-        }
     }
 
     private static void logResult(

@@ -106,14 +106,11 @@ public final class LaunchHookExtender extends AbstractBehavior<LaunchHookExtende
 
     private Behavior<Command> onScanned(Scanned scanned) {
         LocalNode self = scanned.self();
-        return scanned.reply()
-                .fold(
-                        it -> extendIfDue(
-                                self, it.group(), LaunchHookHeartbeatRules.whyExtended(it.group(), self.id())),
-                        failed -> logIfNew(
-                                log::warn,
-                                "cannot find out whether the launch hook must be extended: "
-                                        + failed.failure().getMessage()));
+        if (scanned.reply() instanceof GroupScanner.Scanned it) {
+            return extendIfDue(self, it.group(), LaunchHookHeartbeatRules.whyExtended(it.group(), self.id()));
+        }
+        String why = ((GroupScanner.CallFailed) scanned.reply()).failure().getMessage();
+        return logIfNew(log::warn, "cannot find out whether the launch hook must be extended: " + why);
     }
 
     private Behavior<Command> extendIfDue(LocalNode self, ScalingGroup group, Optional<String> why) {

@@ -20,7 +20,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
@@ -36,13 +35,9 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 public final class GroupScanner extends RetryingAwsActor<GroupScanner.Command> {
     public sealed interface Command {}
 
-    public sealed interface ScanReply {
-        <R> R fold(Function<Scanned, R> scanned, Function<ScanFailed, R> failed);
-    }
+    public sealed interface ScanReply {}
 
-    public sealed interface LookUpReply {
-        <R> R fold(Function<LookedUp, R> found, Function<LookUpFailed, R> failed);
-    }
+    public sealed interface LookUpReply {}
 
     /** Says how much a scan reads, and how fresh its answer must be. */
     public enum Depth {
@@ -60,20 +55,10 @@ public final class GroupScanner extends RetryingAwsActor<GroupScanner.Command> {
     public record Scan(LocalNode node, Depth depth, ActorRef<ScanReply> replyTo) implements Command {}
 
     /** {@code at} is when AWS was asked. This machine may have been paused since then. */
-    public record Scanned(ScalingGroup group, MonotonicTime at) implements ScanReply {
-        @Override
-        public <R> R fold(Function<Scanned, R> scanned, Function<ScanFailed, R> failed) {
-            return scanned.apply(this);
-        }
-    }
+    public record Scanned(ScalingGroup group, MonotonicTime at) implements ScanReply {}
 
     /** The group is missing or wrong, or AWS failed. */
-    public record ScanFailed(AwsCallException failure) implements ScanReply {
-        @Override
-        public <R> R fold(Function<Scanned, R> scanned, Function<ScanFailed, R> failed) {
-            return failed.apply(this);
-        }
-    }
+    public record CallFailed(AwsCallException failure) implements ScanReply, LookUpReply {}
 
     /** Looks up instances in EC2, also outside the group. */
     public record LookUp(LocalNode node, Set<InstanceId> ids, Set<HostAddress> addresses, ActorRef<LookUpReply> replyTo)
@@ -84,19 +69,7 @@ public final class GroupScanner extends RetryingAwsActor<GroupScanner.Command> {
         }
     }
 
-    public record LookedUp(GroupSource.Instances found, MonotonicTime at) implements LookUpReply {
-        @Override
-        public <R> R fold(Function<LookedUp, R> found, Function<LookUpFailed, R> failed) {
-            return found.apply(this);
-        }
-    }
-
-    public record LookUpFailed(AwsCallException failure) implements LookUpReply {
-        @Override
-        public <R> R fold(Function<LookedUp, R> found, Function<LookUpFailed, R> failed) {
-            return failed.apply(this);
-        }
-    }
+    public record LookedUp(GroupSource.Instances found, MonotonicTime at) implements LookUpReply {}
 
     private record ScanAnswered(Request request, Optional<Scanned> scanned) implements Command {}
 
@@ -153,7 +126,7 @@ public final class GroupScanner extends RetryingAwsActor<GroupScanner.Command> {
         return begin(new Call<>(
                 () -> source.lookUp(request.node(), request.ids(), request.addresses())
                         .thenApply(found -> new LookUpEnded(request, new LookedUp(found, clock.now()))),
-                failure -> new LookUpEnded(request, new LookUpFailed(failure)),
+                failure -> new LookUpEnded(request, new CallFailed(failure)),
                 true));
     }
 
@@ -220,9 +193,9 @@ public final class GroupScanner extends RetryingAwsActor<GroupScanner.Command> {
         Request request = failed.request();
         AwsCallException failure = failed.failure();
         if (failure.kind().isAboutGroup()) {
-            cache(request, new ScanFailed(failure));
+            cache(request, new CallFailed(failure));
         }
-        dequeue(request).forEach(replyTo -> replyTo.tell(new ScanFailed(failure)));
+        dequeue(request).forEach(replyTo -> replyTo.tell(new CallFailed(failure)));
         return this;
     }
 

@@ -5,7 +5,6 @@ import io.etcdaws.platform.aws.AwsSettings;
 import io.etcdaws.platform.aws.InstanceMetadata;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
@@ -18,26 +17,14 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 public final class MetadataReader extends RetryingAwsActor<MetadataReader.Command> {
     public sealed interface Command {}
 
-    public sealed interface Reply {
-        <R> R fold(Function<Identified, R> identified, Function<MetadataFailed, R> failed);
-    }
+    public sealed interface Reply {}
 
     public record Read(ActorRef<Reply> replyTo) implements Command {}
 
-    public record Identified(LocalNode node) implements Reply {
-        @Override
-        public <R> R fold(Function<Identified, R> identified, Function<MetadataFailed, R> failed) {
-            return identified.apply(this);
-        }
-    }
+    public record Identified(LocalNode node) implements Reply {}
 
     /** The metadata cannot be read. The message says how to fix it. */
-    public record MetadataFailed(String message) implements Reply {
-        @Override
-        public <R> R fold(Function<Identified, R> identified, Function<MetadataFailed, R> failed) {
-            return failed.apply(this);
-        }
-    }
+    public record MetadataFailed(String message) implements Reply {}
 
     private record Answered(Reply reply) implements Command {}
 

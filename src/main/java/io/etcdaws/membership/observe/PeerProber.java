@@ -60,10 +60,6 @@ public final class PeerProber extends AbstractBehavior<PeerProber.Command> {
 
     private record Answered(Probe probe, PeerState state) implements Command {}
 
-    private record Failed(Probe probe, Throwable failure) implements Command {}
-
-    private record DeadlinePassed(Probe probe) implements Command {}
-
     private final TimerScheduler<Command> timers;
     private final EtcdClient etcd;
     private final EtcdEndpoint peer;
@@ -96,8 +92,6 @@ public final class PeerProber extends AbstractBehavior<PeerProber.Command> {
         return newReceiveBuilder()
                 .onMessage(Probe.class, this::onProbe)
                 .onMessage(Answered.class, answered -> end(answered.probe(), answered.state()))
-                .onMessage(Failed.class, this::onFailed)
-                .onMessage(DeadlinePassed.class, this::onDeadlinePassed)
                 .onMessage(AskDetails.class, this::onAskDetails)
                 .onMessage(Detailed.class, this::onDetailed)
                 .onSignal(PreRestart.class, this::onPreRestart)
@@ -111,10 +105,10 @@ public final class PeerProber extends AbstractBehavior<PeerProber.Command> {
                 CompletableFuture.completedStage(probe.depth()).thenCompose(this::ask);
         getContext()
                 .pipeToSelf(
-                        asked,
-                        (state, failure) -> failure == null ? new Answered(probe, state) : new Failed(probe, failure));
+                        asked, (state, failure) -> new Answered(probe, failure == null ? state : afterBug(failure)));
         // Starts after the client's own timeout, which gives a better answer.
-        timers.startSingleTimer(DeadlinePassed.class, new DeadlinePassed(probe), timeout);
+        var silence = new Silent("no answer within " + timeout.toMillis() + " ms");
+        timers.startSingleTimer(Probe.class, new Answered(probe, silence), timeout);
         return this;
     }
 
@@ -125,13 +119,9 @@ public final class PeerProber extends AbstractBehavior<PeerProber.Command> {
     }
 
     /** Logs a failed probe, and reports the peer as silent. Such a failure is a bug, because the client reports each error as a state. */
-    private Behavior<Command> onFailed(Failed failed) {
-        log.error("unexpected error while probing {}", peer, failed.failure());
-        return end(failed.probe(), new Silent("unexpected error: " + failed.failure()));
-    }
-
-    private Behavior<Command> onDeadlinePassed(DeadlinePassed deadline) {
-        return end(deadline.probe(), new Silent("no answer within " + timeout.toMillis() + " ms"));
+    private PeerState afterBug(Throwable failure) {
+        log.error("unexpected error while probing {}", peer, failure);
+        return new Silent("unexpected error: " + failure);
     }
 
     private Behavior<Command> onAskDetails(AskDetails request) {
@@ -188,7 +178,7 @@ public final class PeerProber extends AbstractBehavior<PeerProber.Command> {
         if (running.equals(Optional.of(probe))) {
             last = Optional.of(state);
             running = Optional.empty();
-            timers.cancel(DeadlinePassed.class);
+            timers.cancel(Probe.class);
             probe.replyTo().tell(new Result(probe.id(), peer, state));
         }
         return this;

@@ -6,7 +6,6 @@ import io.etcdaws.platform.aws.InstanceMetadata;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
@@ -20,25 +19,13 @@ import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 public final class TerminationNoticeWatcher extends AbstractBehavior<TerminationNoticeWatcher.Command> {
     public sealed interface Command {}
 
-    public sealed interface Event {
-        <R> R fold(Function<Noticed, R> noticed, Function<NoticesUnknown, R> unknown);
-    }
+    public sealed interface Event {}
 
     /** Delivers the current notice, if there is one. It is sent after the first reading, after a change, and when a failure has ended. */
-    public record Noticed(Optional<TerminationNotice> notice) implements Event {
-        @Override
-        public <R> R fold(Function<Noticed, R> noticed, Function<NoticesUnknown, R> unknown) {
-            return noticed.apply(this);
-        }
-    }
+    public record Noticed(Optional<TerminationNotice> notice) implements Event {}
 
     /** The metadata cannot be read. This event is sent once per reason, and again every few minutes. */
-    public record NoticesUnknown(String message) implements Event {
-        @Override
-        public <R> R fold(Function<Noticed, R> noticed, Function<NoticesUnknown, R> unknown) {
-            return unknown.apply(this);
-        }
-    }
+    public record NoticesUnknown(String message) implements Event {}
 
     private record Poll() implements Command {}
 

@@ -4,8 +4,6 @@ import io.etcdaws.model.DataDirectory.Identity;
 import io.etcdaws.model.LastComparedVoters;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.MemberId;
-import io.etcdaws.platform.files.SizeLimitedReader;
-import io.etcdaws.platform.files.SymlinkSafeFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -17,38 +15,28 @@ import java.util.stream.Stream;
 public final class ComparedVotersFile implements ComparedVotersStore {
     private static final String SIDE = "side=";
 
-    private final Path path;
+    private final NoteFile file;
 
     public ComparedVotersFile(Path peersFile) {
-        this.path = EtcdStartLock.beside(peersFile, ".witnesses");
+        this.file = NoteFile.beside(peersFile, ".witnesses");
     }
 
     @Override
     public Optional<LastComparedVoters> read() {
-        try {
-            String[] words = new SymlinkSafeFile(path)
-                    .readText(64 * SizeLimitedReader.KIB)
-                    .strip()
-                    .split("\\s+", 5);
-            if (words.length < 3) {
-                return Optional.empty();
-            }
-            return Optional.of(new LastComparedVoters(
+        return file.read(text -> {
+            String[] words = text.strip().split("\\s+", 5);
+            boolean hasSide = words.length > 3 && words[3].startsWith(SIDE);
+            return new LastComparedVoters(
                     new Identity(MemberId.parseHex(words[1]), ClusterId.parseHex(words[0])),
                     parse(words[2]),
-                    words.length > 3 && words[3].startsWith(SIDE)
-                            ? parse(words[3].substring(SIDE.length()))
-                            : Set.of()));
-        } catch (IOException | IllegalArgumentException e) {
-            return Optional.empty();
-        }
+                    hasSide ? parse(words[3].substring(SIDE.length())) : Set.of());
+        });
     }
 
     @Override
     public void write(LastComparedVoters known) throws IOException {
         String side = known.side().isEmpty() ? "" : " " + SIDE + format(known.side());
-        new SymlinkSafeFile(path)
-                .replace(known.of().cluster() + " " + known.of().member() + " " + format(known.voters()) + side + "\n");
+        file.write(known.of().cluster() + " " + known.of().member() + " " + format(known.voters()) + side + "\n");
     }
 
     private static Set<MemberId> parse(String members) {

@@ -7,7 +7,6 @@ import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.MemberId;
-import io.etcdaws.platform.files.SymlinkSafeFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -17,29 +16,25 @@ import java.util.TreeSet;
 
 /** Keeps the {@link CustomNamePlacements} beside the peers file, as lines: {@code CLUSTER MEMBER INSTANCE HOST}. */
 public final class CustomNamePlacementFile {
-    private final SymlinkSafeFile file;
+    private final NoteFile file;
 
     public CustomNamePlacementFile(Path peersFile) {
-        this.file = new SymlinkSafeFile(EtcdStartLock.beside(peersFile, ".instances"));
+        this.file = NoteFile.beside(peersFile, ".instances");
     }
 
     /** Returns the stored placements. A file that cannot be read counts as empty, so it causes no removal of a member. */
     public CustomNamePlacements read() {
-        try {
-            Map<Identity, Place> places = new HashMap<>();
-            for (String line : file.read().orElse("").lines().toList()) {
-                String[] words = line.split(" ", 5);
-                if (words.length < 4) {
-                    return CustomNamePlacements.NONE;
-                }
-                places.put(
+        return file.read(CustomNamePlacementFile::parse).orElse(CustomNamePlacements.NONE);
+    }
+
+    private static CustomNamePlacements parse(String text) {
+        Map<Identity, Place> places = new HashMap<>();
+        text.lines()
+                .map(line -> line.split(" ", 5))
+                .forEach(words -> places.put(
                         new Identity(MemberId.parseHex(words[1]), ClusterId.parseHex(words[0])),
-                        new Place(new InstanceId(words[2]), HostAddress.parse(words[3])));
-            }
-            return new CustomNamePlacements(places);
-        } catch (IOException | IllegalArgumentException e) {
-            return CustomNamePlacements.NONE;
-        }
+                        new Place(new InstanceId(words[2]), HostAddress.parse(words[3]))));
+        return new CustomNamePlacements(places);
     }
 
     public void write(CustomNamePlacements placements) throws IOException {
@@ -48,6 +43,6 @@ public final class CustomNamePlacementFile {
                 .places()
                 .forEach((ids, place) -> lines.add(
                         ids.cluster() + " " + ids.member() + " " + place.instance() + " " + place.host() + "\n"));
-        file.replace(String.join("", lines));
+        file.write(String.join("", lines));
     }
 }

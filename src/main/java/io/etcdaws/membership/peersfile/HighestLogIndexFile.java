@@ -6,8 +6,6 @@ import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.platform.datadir.DataFiles;
 import io.etcdaws.platform.files.DurableFiles;
-import io.etcdaws.platform.files.SizeLimitedReader;
-import io.etcdaws.platform.files.SymlinkSafeFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -23,11 +21,11 @@ public final class HighestLogIndexFile implements HighestLogIndexStore {
 
     private record Line(Identity of, long entry, Optional<String> volume) {}
 
-    private final Path peersFile;
+    private final NoteFile file;
     private final DataFiles data;
 
     public HighestLogIndexFile(Path peersFile, DataFiles data) {
-        this.peersFile = peersFile;
+        this.file = NoteFile.beside(peersFile, ".entry");
         this.data = data;
     }
 
@@ -42,14 +40,14 @@ public final class HighestLogIndexFile implements HighestLogIndexStore {
 
     @Override
     public void note(Identity of, long entry) throws IOException {
-        write(new Line(of, entry, data.volume()));
+        write(new Line(of, entry, volumeToNote()));
     }
 
     /** Notes the volume before a start. On another volume than before, the log must grow before it counts as complete again. */
     public void noteVolume(StoppedMemberData stopped) throws IOException {
         long entry = stopped.noted().map(StoppedMemberData.Noted::entry).orElse(0L);
         boolean moved = stopped.noted().flatMap(StoppedMemberData.Noted::doubt).isPresent();
-        Line line = new Line(stopped.of(), moved ? Math.max(entry, stopped.logged() + 1) : entry, data.volume());
+        Line line = new Line(stopped.of(), moved ? Math.max(entry, stopped.logged() + 1) : entry, volumeToNote());
         if ((moved || line.volume.isPresent()) && !line().equals(Optional.of(line))) {
             write(line);
         }
@@ -57,17 +55,35 @@ public final class HighestLogIndexFile implements HighestLogIndexStore {
 
     /** Forgets the member before a start without data, because a cluster that forms again can have the same ids. */
     public void noteNextMember() throws IOException {
-        if (data.volume().isPresent()) {
+        if (volumeToNote().isPresent()) {
             note(NEXT, 0);
         } else {
-            DurableFiles.delete(path());
+            DurableFiles.delete(file.path());
+        }
+    }
+
+    /** If the id cannot be read, the noted one stays, because a note ends only on proof. */
+    private Optional<String> volumeToNote() {
+        try {
+            return data.volume();
+        } catch (IOException e) {
+            return line().flatMap(Line::volume);
+        }
+    }
+
+    private Optional<String> findDoubt(String volume) {
+        try {
+            return data.volume().equals(Optional.of(volume))
+                    ? Optional.empty()
+                    : Optional.of("it is no longer on volume " + volume);
+        } catch (IOException e) {
+            return Optional.of("it is unknown whether it is still on volume " + volume);
         }
     }
 
     private void write(Line line) throws IOException {
         String volume = line.volume.map(it -> " " + it).orElse("");
-        new SymlinkSafeFile(path())
-                .replace(line.of.cluster() + " " + line.of.member() + " " + line.entry + volume + "\n");
+        file.write(line.of.cluster() + " " + line.of.member() + " " + line.entry + volume + "\n");
     }
 
     /**
@@ -77,17 +93,17 @@ public final class HighestLogIndexFile implements HighestLogIndexStore {
      */
     public Optional<StoppedMemberData.Noted> read(Identity of, boolean isNext) {
         Optional<Line> line = line();
-        if (line.isEmpty() && Files.exists(path(), LinkOption.NOFOLLOW_LINKS)) {
+        if (line.isEmpty() && Files.exists(file.path(), LinkOption.NOFOLLOW_LINKS)) {
             return Optional.of(new StoppedMemberData.Noted(
-                    0, Optional.of("the note of its last entry cannot be read"), path().toString()));
+                    0,
+                    Optional.of("the note of its last entry cannot be read"),
+                    file.path().toString()));
         }
         return line.filter(it -> it.of.equals(of) || (isNext && it.of.equals(NEXT)))
                 .map(it -> new StoppedMemberData.Noted(
                         it.entry,
-                        it.volume
-                                .filter(any -> !it.volume.equals(data.volume()))
-                                .map(volume -> "it is no longer on volume " + volume),
-                        path().toString()));
+                        it.volume.flatMap(this::findDoubt),
+                        file.path().toString()));
     }
 
     /** Returns the member that the file is about, or empty if the file is missing or cannot be read. */
@@ -96,25 +112,12 @@ public final class HighestLogIndexFile implements HighestLogIndexStore {
     }
 
     private Optional<Line> line() {
-        try {
-            String[] words = new SymlinkSafeFile(path())
-                    .readText(64 * SizeLimitedReader.KIB)
-                    .strip()
-                    .split("\\s+", 5);
-            if (words.length < 3) {
-                return Optional.empty();
-            }
-            Identity of = new Identity(MemberId.parseHex(words[1]), ClusterId.parseHex(words[0]));
-            return Optional.of(new Line(
-                    of,
+        return file.read(text -> {
+            String[] words = text.strip().split("\\s+", 5);
+            return new Line(
+                    new Identity(MemberId.parseHex(words[1]), ClusterId.parseHex(words[0])),
                     Long.parseLong(words[2]),
-                    Stream.of(words).skip(3).findFirst().filter(it -> it.startsWith("vol-"))));
-        } catch (IOException | IllegalArgumentException e) {
-            return Optional.empty();
-        }
-    }
-
-    private Path path() {
-        return EtcdStartLock.beside(peersFile, ".entry");
+                    Stream.of(words).skip(3).findFirst().filter(it -> it.startsWith("vol-")));
+        });
     }
 }

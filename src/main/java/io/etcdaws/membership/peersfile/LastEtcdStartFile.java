@@ -2,11 +2,8 @@ package io.etcdaws.membership.peersfile;
 
 import io.etcdaws.model.StoppedMemberData;
 import io.etcdaws.model.TrialStartResult;
-import io.etcdaws.platform.files.SizeLimitedReader;
-import io.etcdaws.platform.files.SymlinkSafeFile;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Optional;
 
 /**
@@ -21,28 +18,22 @@ public record LastEtcdStartFile(String member, long logged, long stamp, Optional
 
     /** Returns the record of the last start, or empty if its file is missing or cannot be read. */
     public static Optional<LastEtcdStartFile> read(Path peersFile) {
-        try {
-            List<String> lines = new SymlinkSafeFile(EtcdStartLock.beside(peersFile, ENDING))
-                    .readText(64 * SizeLimitedReader.KIB)
-                    .lines()
-                    .toList();
-            String[] data = lines.get(0).split(" ", -1);
-            Optional<TrialStartResult> trial = lines.stream()
+        return NoteFile.beside(peersFile, ENDING).read(text -> {
+            String[] data = text.lines().toList().get(0).split(" ", -1);
+            Optional<TrialStartResult> trial = text.lines()
                     .skip(1)
                     .findFirst()
                     .map(line -> line.split(" ", 3))
                     .map(words -> new TrialStartResult(TrialStartResult.Outcome.valueOf(words[0]), words[1], words[2]));
-            return Optional.of(new LastEtcdStartFile(data[0], Long.parseLong(data[1]), Long.parseLong(data[2]), trial));
-        } catch (IOException | IllegalArgumentException | IndexOutOfBoundsException e) {
-            return Optional.empty();
-        }
+            return new LastEtcdStartFile(data[0], Long.parseLong(data[1]), Long.parseLong(data[2]), trial);
+        });
     }
 
     public void write(Path peersFile) throws IOException {
         String text = member + " " + logged + " " + stamp + "\n"
                 + trial.map(it -> it.outcome() + " " + it.version() + " " + it.detail() + "\n")
                         .orElse("");
-        new SymlinkSafeFile(EtcdStartLock.beside(peersFile, ENDING)).replace(text);
+        NoteFile.beside(peersFile, ENDING).write(text);
     }
 
     /** Returns whether etcd has logged nothing since this start. If so, it has not served: each etcd that serves logs an entry about itself. */

@@ -2,7 +2,6 @@ package io.etcdaws.membership.peersfile;
 
 import io.etcdaws.membership.rules.settings.CheckedOption;
 import io.etcdaws.model.etcd.EtcdOptions;
-import io.etcdaws.platform.files.SymlinkSafeFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
@@ -25,15 +24,11 @@ public record LastEtcdVariablesFile(Path peersFile) {
     /** Returns no variables if the file is missing or cannot be read. */
     public Map<String, String> read() {
         Map<String, String> variables = new TreeMap<>();
-        try {
-            file().read().stream()
-                    .flatMap(String::lines)
-                    .map(line -> line.split("=", 2))
-                    .filter(parts -> parts.length == 2)
-                    .forEach(parts -> variables.put(parts[0], parts[1]));
-        } catch (IOException e) {
-            log.debug("cannot read the variables of etcd's last start: {}", e.getMessage());
-        }
+        file().read(String::lines)
+                .orElse(Stream.empty())
+                .map(line -> line.split("=", 2))
+                .filter(parts -> parts.length == 2)
+                .forEach(parts -> variables.put(parts[0], parts[1]));
         return variables;
     }
 
@@ -44,7 +39,7 @@ public record LastEtcdVariablesFile(Path peersFile) {
         kept.replaceAll((name, value) -> name.matches(SECRET) ? "***" : value.replaceAll("\\R", " "));
         try {
             if (!kept.equals(read())) {
-                file().replace(kept.entrySet().stream()
+                file().write(kept.entrySet().stream()
                         .map(it -> it.getKey() + "=" + it.getValue() + "\n")
                         .collect(Collectors.joining()));
             }
@@ -61,7 +56,7 @@ public record LastEtcdVariablesFile(Path peersFile) {
                                 it != CheckedOption.DATA_DIR && it.variable().equals(name));
     }
 
-    private SymlinkSafeFile file() {
-        return new SymlinkSafeFile(EtcdStartLock.beside(peersFile, ".variables"));
+    private NoteFile file() {
+        return NoteFile.beside(peersFile, ".variables");
     }
 }

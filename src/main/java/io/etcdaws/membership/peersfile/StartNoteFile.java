@@ -4,7 +4,6 @@ import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.StartNote;
 import io.etcdaws.platform.files.DurableFiles;
-import io.etcdaws.platform.files.SymlinkSafeFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -13,10 +12,10 @@ import java.util.Optional;
 
 /** Keeps a {@link StartNote} beside the peers file, as one line: {@code CLUSTER DETAIL}. */
 public final class StartNoteFile {
-    private final SymlinkSafeFile file;
+    private final NoteFile file;
 
     public StartNoteFile(Path peersFile, StartNote.Kind kind) {
-        this.file = new SymlinkSafeFile(EtcdStartLock.beside(peersFile, "." + ObservationText.name(kind)));
+        this.file = NoteFile.beside(peersFile, "." + ObservationText.name(kind));
     }
 
     /** Returns the note, unless its file is known to be missing. A file or directory that cannot be read counts, because the note protects writes. */
@@ -25,18 +24,16 @@ public final class StartNoteFile {
             return Optional.empty();
         }
         String name = file.path().toAbsolutePath().toString();
-        try {
-            // Without the end of its line, the id may be cut off, and would seem to be that of another cluster.
-            String[] words =
-                    file.read().filter(text -> text.endsWith("\n")).orElse("").split("\\s", 2);
-            return Optional.of(new StartNote(Optional.of(ClusterId.parseHex(words[0])), words[1].strip(), name));
-        } catch (IOException | IllegalArgumentException e) {
-            return Optional.of(new StartNote(Optional.empty(), "", name));
-        }
+        // Without the end of its line, the id may be cut off, and would seem to be that of another cluster.
+        return file.read(text -> {
+                    String[] words = (text.endsWith("\n") ? text : "").split("\\s", 2);
+                    return new StartNote(Optional.of(ClusterId.parseHex(words[0])), words[1].strip(), name);
+                })
+                .or(() -> Optional.of(new StartNote(Optional.empty(), "", name)));
     }
 
     public void write(ClusterId cluster, String detail) throws IOException {
-        file.replace((cluster + " " + detail).strip() + "\n");
+        file.write((cluster + " " + detail).strip() + "\n");
     }
 
     public void delete() throws IOException {

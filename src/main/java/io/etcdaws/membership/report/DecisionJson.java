@@ -3,6 +3,7 @@ package io.etcdaws.membership.report;
 import com.google.gson.JsonObject;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Decision.ChangeMembership;
+import io.etcdaws.membership.rules.decision.Decision.CompareFirst;
 import io.etcdaws.membership.rules.decision.Decision.CompleteLifecycle;
 import io.etcdaws.membership.rules.decision.Decision.Converged;
 import io.etcdaws.membership.rules.decision.Decision.HoldLifecycle;
@@ -19,27 +20,69 @@ import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.etcd.InitialCluster;
 import io.etcdaws.platform.Json;
-import java.util.stream.Stream;
+import java.util.Map;
+import java.util.Objects;
 
 /** A decision as JSON, for programs that read plans and the status. */
 public final class DecisionJson {
+    /** The released name of each kind of decision. */
+    static final Map<Class<? extends Decision>, String> KINDS = Map.ofEntries(
+            Map.entry(WritePeersFile.class, "write-peers-file"),
+            Map.entry(KeepPeersFile.class, "keep-peers-file"),
+            Map.entry(SetAside.class, "set-aside"),
+            Map.entry(StopEtcd.class, "stop-etcd"),
+            Map.entry(ChangeMembership.class, "change-membership"),
+            Map.entry(CompareFirst.class, "wait"),
+            Map.entry(Converged.class, "converged"),
+            Map.entry(TransferLeadership.class, "move-leadership"),
+            Map.entry(WriteTag.class, "write-tag"),
+            Map.entry(CompleteLifecycle.class, "complete-lifecycle"),
+            Map.entry(HoldLifecycle.class, "hold-lifecycle"),
+            Map.entry(WaitForOtherNode.class, "wait-for-other-node"),
+            Map.entry(Wait.class, "wait"),
+            Map.entry(Refuse.class, "refuse"));
+
     private final JsonObject json = new JsonObject();
 
-    private DecisionJson(String kind, Decision decision) {
-        json.addProperty("kind", kind);
-        json.addProperty("summary", decision.summary());
-        json.addProperty("rule", decision.reason().rule().toString());
-        json.addProperty("why", decision.reason().why());
-        json.add("evidence", Json.tree(decision.reason().evidence()));
-    }
+    private DecisionJson() {}
 
     public static JsonObject of(Decision decision) {
-        return decision.accept(new Kinds()).json;
+        DecisionJson all = new DecisionJson()
+                .with("kind", Objects.requireNonNull(KINDS.get(decision.getClass())))
+                .with("summary", decision.summary())
+                .with("rule", decision.reason().rule())
+                .with("why", decision.reason().why());
+        all.json.add("evidence", Json.tree(decision.reason().evidence()));
+        all.addFieldsOf(decision);
+        return all.json;
     }
 
-    private DecisionJson with(Fix fix) {
-        json.add("advice", Json.tree(fix.shown()));
-        return with("fix", fix.toString());
+    private void addFieldsOf(Decision decision) {
+        if (decision instanceof WritePeersFile write) {
+            add(write.content());
+        } else if (decision instanceof Converged converged) {
+            add(converged.content());
+        } else if (decision instanceof ChangeMembership change) {
+            with("change", change.change());
+        } else if (decision instanceof WaitForOtherNode left) {
+            with("change", left.change()).with("node", left.to());
+        } else if (decision instanceof TransferLeadership move) {
+            with("to", move.to());
+        } else if (decision instanceof WriteTag write) {
+            with("tag", write.tag());
+        } else if (decision instanceof CompleteLifecycle complete) {
+            with("transition", ObservationText.name(complete.transition()));
+        } else if (decision instanceof HoldLifecycle hold) {
+            with("transition", ObservationText.name(hold.transition()))
+                    .with("waitingFor", hold.waitingFor())
+                    .add(hold.fix());
+        } else if (decision instanceof CompareFirst compare) {
+            with("waitingFor", CompareFirst.WAITING_FOR).add(compare.fix());
+        } else if (decision instanceof Wait wait) {
+            with("waitingFor", wait.waitingFor()).add(wait.fix());
+        } else if (decision instanceof Refuse refuse) {
+            add(refuse.fix());
+        }
     }
 
     private DecisionJson with(String key, Object value) {
@@ -47,93 +90,15 @@ public final class DecisionJson {
         return this;
     }
 
-    private DecisionJson with(InitialCluster content) {
-        json.addProperty("initialClusterState", ObservationText.name(content.state()));
-        Stream<String> entries = content.entries().stream().map(String::valueOf);
-        json.add("initialCluster", Json.tree(entries.toList()));
-        return this;
+    private void add(Fix fix) {
+        json.add("advice", Json.tree(fix.shown()));
+        with("fix", fix);
     }
 
-    /** Gives each decision its released kind, and the fields of that kind. */
-    private static final class Kinds implements Decision.Visitor<DecisionJson> {
-        @Override
-        public DecisionJson on(WritePeersFile write) {
-            return new DecisionJson("write-peers-file", write).with(write.content());
-        }
-
-        @Override
-        public DecisionJson on(KeepPeersFile keep) {
-            return new DecisionJson("keep-peers-file", keep);
-        }
-
-        @Override
-        public DecisionJson on(SetAside aside) {
-            return new DecisionJson("set-aside", aside);
-        }
-
-        @Override
-        public DecisionJson on(StopEtcd stop) {
-            return new DecisionJson("stop-etcd", stop);
-        }
-
-        @Override
-        public DecisionJson on(ChangeMembership change) {
-            return new DecisionJson("change-membership", change).with("change", change.change());
-        }
-
-        @Override
-        public DecisionJson on(Decision.CompareFirst compare) {
-            return new DecisionJson("wait", compare)
-                    .with("waitingFor", Decision.CompareFirst.WAITING_FOR)
-                    .with(compare.fix());
-        }
-
-        @Override
-        public DecisionJson on(Converged converged) {
-            return new DecisionJson("converged", converged).with(converged.content());
-        }
-
-        @Override
-        public DecisionJson on(TransferLeadership move) {
-            return new DecisionJson("move-leadership", move).with("to", move.to());
-        }
-
-        @Override
-        public DecisionJson on(WriteTag tag) {
-            return new DecisionJson("write-tag", tag).with("tag", tag.tag());
-        }
-
-        @Override
-        public DecisionJson on(CompleteLifecycle complete) {
-            return new DecisionJson("complete-lifecycle", complete)
-                    .with("transition", ObservationText.name(complete.transition()));
-        }
-
-        @Override
-        public DecisionJson on(HoldLifecycle hold) {
-            return new DecisionJson("hold-lifecycle", hold)
-                    .with("transition", ObservationText.name(hold.transition()))
-                    .with("waitingFor", hold.waitingFor())
-                    .with(hold.fix());
-        }
-
-        @Override
-        public DecisionJson on(WaitForOtherNode left) {
-            return new DecisionJson("wait-for-other-node", left)
-                    .with("change", left.change())
-                    .with("node", left.to());
-        }
-
-        @Override
-        public DecisionJson on(Wait wait) {
-            return new DecisionJson("wait", wait)
-                    .with("waitingFor", wait.waitingFor())
-                    .with(wait.fix());
-        }
-
-        @Override
-        public DecisionJson on(Refuse refuse) {
-            return new DecisionJson("refuse", refuse).with(refuse.fix());
-        }
+    private void add(InitialCluster content) {
+        with("initialClusterState", ObservationText.name(content.state()));
+        json.add(
+                "initialCluster",
+                Json.tree(content.entries().stream().map(String::valueOf).toList()));
     }
 }

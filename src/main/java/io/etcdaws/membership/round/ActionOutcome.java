@@ -3,12 +3,9 @@ package io.etcdaws.membership.round;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.aws.AwsCallException;
 import java.util.Optional;
-import java.util.function.Function;
 
 /** Says how an action has ended. The end of the action is also the end of its round. */
 sealed interface ActionOutcome {
-    <R> R fold(Function<GoOn, R> goOn, Function<RunResult, R> last);
-
     /** Says why a round has ended. {@link RoundPacing} chooses the pause before the next round from it. */
     enum Ending {
         /** The members have changed. */
@@ -58,20 +55,10 @@ sealed interface ActionOutcome {
         GoOn waitingFor(String what) {
             return new GoOn(ending, result, obstacle, Optional.of("waiting for " + what));
         }
-
-        @Override
-        public <R> R fold(Function<GoOn, R> goOn, Function<RunResult, R> last) {
-            return goOn.apply(this);
-        }
     }
 
     /** One-shot mode ends with this result. In periodic mode, it is always a failure, and only ends the round. */
-    record Last(RunResult result) implements ActionOutcome {
-        @Override
-        public <R> R fold(Function<GoOn, R> goOn, Function<RunResult, R> last) {
-            return last.apply(result);
-        }
-    }
+    record Last(RunResult result) implements ActionOutcome {}
 
     static GoOn goOn(Ending ending, String result) {
         return new GoOn(ending, result, Optional.empty(), Optional.empty());

@@ -74,8 +74,14 @@ final class DecisionExecutor extends AbstractBehavior<DecisionExecutor.Command> 
             ActorRef<ActionOutcome> replyTo)
             implements Command {}
 
-    /** Carries out a decision about the start of etcd that needed no whole round. */
-    record ExecuteStart(Decision decision, StartFacts facts, ActorRef<ActionOutcome> replyTo) implements Command {}
+    /** Carries out a decision about the peers file. Such a decision may have needed no whole round. */
+    record PlaceFile(
+            Decision decision, StartFacts facts, Supplier<MonotonicTime> clock, ActorRef<ActionOutcome> replyTo)
+            implements Command {
+        boolean settled() {
+            return facts.seen().filter(Observation::isSettled).isPresent();
+        }
+    }
 
     /** Asks for a reply as soon as the command in {@code peers-file.on-change} no longer runs. No request follows. */
     record Drain(ActorRef<Drained> replyTo) implements Command {}
@@ -86,21 +92,9 @@ final class DecisionExecutor extends AbstractBehavior<DecisionExecutor.Command> 
 
     private record FoundingNoted(Execute request) implements Command {}
 
-    private record Written(FileTask task, PeersFileWriter.Result result) implements Command {}
+    private record Written(PlaceFile task, PeersFileWriter.Result result) implements Command {}
 
     private record CommandRan(Written cause, OnChangeCommand.Result result) implements Command {}
-
-    /** Holds a decision about the peers file. */
-    private record FileTask(
-            Decision decision, StartFacts facts, Supplier<MonotonicTime> clock, ActorRef<ActionOutcome> replyTo) {
-        Optional<Observation> seen() {
-            return facts.seen();
-        }
-
-        boolean settled() {
-            return seen().filter(it -> it.process().actions().settled()).isPresent();
-        }
-    }
 
     private final RunProgress progress;
     private final ReconcilerPorts ports;
@@ -165,7 +159,7 @@ final class DecisionExecutor extends AbstractBehavior<DecisionExecutor.Command> 
                 .onMessage(Execute.class, this::onExecute)
                 .onMessage(Tagged.class, this::onTagged)
                 .onMessage(FoundingNoted.class, it -> route(it.request()))
-                .onMessage(ExecuteStart.class, this::onExecuteStart)
+                .onMessage(PlaceFile.class, this::onPlaceFile)
                 .onMessage(Written.class, this::onWritten)
                 .onMessage(CommandRan.class, this::onCommandRan)
                 .onMessage(Drain.class, this::onDrain)
@@ -173,10 +167,9 @@ final class DecisionExecutor extends AbstractBehavior<DecisionExecutor.Command> 
                 .build();
     }
 
-    private Behavior<Command> onExecuteStart(ExecuteStart request) {
-        StartFacts facts = request.facts();
-        noted = data.updateNotes(facts, request.decision());
-        return placeFile(new FileTask(request.decision(), facts, ports::now, request.replyTo()));
+    private Behavior<Command> onPlaceFile(PlaceFile task) {
+        noted = data.updateNotes(task.facts(), task.decision());
+        return placeFile(task);
     }
 
     private Behavior<Command> onObserved(Observed observed) {
@@ -197,9 +190,7 @@ final class DecisionExecutor extends AbstractBehavior<DecisionExecutor.Command> 
             return noteFounding(request);
         }
         triedToTag |= !tag.get().tag().forming();
-        progress.doing("tagging the group");
-        var replyTo = getContext().messageAdapter(ActionOutcome.class, outcome -> new Tagged(request, outcome));
-        tagger.tell(new GroupTagger.Tag(tag.get(), request.seen(), replyTo));
+        tag(tag.get(), request.seen(), getContext().messageAdapter(ActionOutcome.class, it -> new Tagged(request, it)));
         return this;
     }
 
@@ -227,13 +218,55 @@ final class DecisionExecutor extends AbstractBehavior<DecisionExecutor.Command> 
         return new GroupTagRules(request.seen(), ports.policy());
     }
 
+    /** Passes a decision to the actor that is in charge. All other decisions are about the peers file. */
     private Behavior<Command> route(Execute request) {
-        return request.decision().accept(new Route(request));
+        Decision decision = request.decision();
+        Observation seen = request.seen();
+        ActorRef<ActionOutcome> replyTo = request.replyTo();
+        if (decision instanceof ChangeMembership change) {
+            progress.doing("asking etcd to " + change.change() + " (it may still take effect; run again to continue)");
+            members.tell(new MemberDecisionExecutor.Change(change, seen, request.probed(), replyTo));
+        } else if (decision instanceof TransferLeadership move) {
+            progress.doing("transferring the leadership to " + move.to());
+            members.tell(new MemberDecisionExecutor.Transfer(move, seen, request.probed(), replyTo));
+        } else if (decision instanceof WriteTag write) {
+            tag(write, seen, replyTo);
+        } else if (decision instanceof CompleteLifecycle complete) {
+            progress.doing("completing the lifecycle action");
+            hookKeeper.tell(new LifecycleHookKeeper.Complete(complete.transition(), seen, replyTo));
+        } else if (decision instanceof HoldLifecycle hold) {
+            progress.doing("extending the lifecycle action");
+            hookKeeper.tell(new LifecycleHookKeeper.Hold(hold, seen, replyTo));
+        } else if (decision instanceof SetAside) {
+            progress.doing("setting the old data on this node aside");
+            replyLater(replyTo, data.setAside());
+        } else if (decision instanceof StopEtcd) {
+            progress.doing("stopping the etcd on this node");
+            replyLater(replyTo, data.stopEtcd());
+        } else if (decision instanceof Decision.CompareFirst compare) {
+            if (compare.possible()) {
+                promotionChecker.tell(
+                        new PromotionDataChecker.Compare(seen, compare.vote().basis()));
+            }
+            replyTo.tell(ActionOutcome.waitFor(Decision.CompareFirst.WAITING_FOR));
+        } else if (decision instanceof WaitForOtherNode left) {
+            replyTo.tell(ActionOutcome.waitFor(left.to() + " to " + left.change()));
+        } else if (decision instanceof Wait wait) {
+            replyTo.tell(ActionOutcome.waitFor(wait.waitingFor()));
+        } else {
+            placeFile(new PlaceFile(decision, StartFacts.of(seen), request.clock(), replyTo));
+        }
+        return this;
+    }
+
+    private void tag(WriteTag write, Observation seen, ActorRef<ActionOutcome> replyTo) {
+        progress.doing("tagging the group");
+        tagger.tell(new GroupTagger.Tag(write, seen, replyTo));
     }
 
     // These methods put the peers file in place, and let etcd start.
 
-    private Behavior<Command> placeFile(FileTask task) {
+    private Behavior<Command> placeFile(PlaceFile task) {
         if (task.decision() instanceof Refuse refuse) {
             ActionOutcome refused = new ActionOutcome.Last(RunResult.refused(refuse));
             return replyLater(task.replyTo(), noted.handle((done, failure) -> refused));
@@ -259,7 +292,7 @@ final class DecisionExecutor extends AbstractBehavior<DecisionExecutor.Command> 
                 task, differs ? "the peers file keeps its peer URL" : "the peers file does not need to change");
     }
 
-    private Behavior<Command> writeFile(FileTask task, InitialCluster content) {
+    private Behavior<Command> writeFile(PlaceFile task, InitialCluster content) {
         progress.doing("writing the peers file");
         var replyTo = getContext().messageAdapter(PeersFileWriter.Result.class, result -> new Written(task, result));
         writer.tell(new PeersFileWriter.Write(content, replyTo));
@@ -267,7 +300,7 @@ final class DecisionExecutor extends AbstractBehavior<DecisionExecutor.Command> 
     }
 
     private Behavior<Command> onWritten(Written written) {
-        FileTask task = written.task();
+        PlaceFile task = written.task();
         PeersFileWriter.Result result = written.result();
         if (result.status() == PeersFileWriter.Status.FAILED) {
             return reply(task.replyTo(), ActionOutcome.failed(ExitCode.PEERS_FILE, result.message()));
@@ -294,7 +327,7 @@ final class DecisionExecutor extends AbstractBehavior<DecisionExecutor.Command> 
         return drain.map(this::onDrain).orElse(this);
     }
 
-    private Behavior<Command> onFileInPlace(FileTask task, String result) {
+    private Behavior<Command> onFileInPlace(PlaceFile task, String result) {
         if (ports.isPeriodic()) {
             return reply(task.replyTo(), settle(task, result));
         }
@@ -303,14 +336,14 @@ final class DecisionExecutor extends AbstractBehavior<DecisionExecutor.Command> 
                 : replyLater(task.replyTo(), data.allowStart(task.facts(), result));
     }
 
-    private ActionOutcome settle(FileTask task, String result) {
+    private ActionOutcome settle(PlaceFile task, String result) {
         if (!task.settled()) {
             log.info(
                     "{}; checking the cluster every {} from now on",
                     result,
                     ObservationText.duration(ports.settings().interval()));
         }
-        if (task.seen().filter(StartWithOwnDataRules::isInUse).isPresent()) {
+        if (task.facts().seen().filter(StartWithOwnDataRules::isInUse).isPresent()) {
             data.acceptLater(task.facts());
         }
         boolean nothingLeft =
@@ -318,22 +351,23 @@ final class DecisionExecutor extends AbstractBehavior<DecisionExecutor.Command> 
         return ActionOutcome.goOn(nothingLeft ? Ending.CONVERGED : Ending.SETTLING, result);
     }
 
-    private boolean isTooLateToForm(FileTask task) {
+    private boolean isTooLateToForm(PlaceFile task) {
         return task.decision() instanceof WritePeersFile write
                 && write.content().state() == InitialCluster.State.NEW
-                && task.seen()
+                && task.facts()
+                        .seen()
                         .filter(seen -> seen.isTooOldToForm(task.clock().get()))
                         .isPresent();
     }
 
-    private Behavior<Command> observeAgain(FileTask task) {
+    private Behavior<Command> observeAgain(PlaceFile task) {
         String why = "checking again, because this machine was paused";
         return reply(
                 task.replyTo(), ActionOutcome.goOn(Ending.START_PENDING, why).because(why));
     }
 
     /** Warns if the peers file has another peer URL than the settings give, and returns whether it has. Periodic mode only warns at its start. */
-    private boolean warnOfOtherPeerUrl(FileTask task, InitialCluster file) {
+    private boolean warnOfOtherPeerUrl(PlaceFile task, InitialCluster file) {
         Optional<String> warning = StartWithOwnDataRules.describeOtherPeerUrl(file, ports.policy());
         if (warning.isPresent() && !task.settled()) {
             log.warn(warning.get());
@@ -361,110 +395,5 @@ final class DecisionExecutor extends AbstractBehavior<DecisionExecutor.Command> 
     private Behavior<Command> replyLater(ActorRef<ActionOutcome> replyTo, CompletionStage<ActionOutcome> action) {
         action.thenAccept(replyTo::tell);
         return this;
-    }
-
-    private final class Route implements Decision.Visitor<Behavior<Command>> {
-        private final Execute request;
-
-        Route(Execute request) {
-            this.request = request;
-        }
-
-        @Override
-        public Behavior<Command> on(WritePeersFile write) {
-            return here();
-        }
-
-        @Override
-        public Behavior<Command> on(Converged converged) {
-            return here();
-        }
-
-        @Override
-        public Behavior<Command> on(KeepPeersFile keep) {
-            return here();
-        }
-
-        @Override
-        public Behavior<Command> on(Refuse refuse) {
-            return here();
-        }
-
-        @Override
-        public Behavior<Command> on(SetAside aside) {
-            progress.doing("setting the old data on this node aside");
-            return replyLater(request.replyTo(), data.setAside());
-        }
-
-        @Override
-        public Behavior<Command> on(StopEtcd stop) {
-            progress.doing("stopping the etcd on this node");
-            return replyLater(request.replyTo(), data.stopEtcd());
-        }
-
-        @Override
-        public Behavior<Command> on(ChangeMembership change) {
-            progress.doing("asking etcd to " + change.change() + " (it may still take effect; run again to continue)");
-            return forward(
-                    members,
-                    new MemberDecisionExecutor.Change(change, request.seen(), request.probed(), request.replyTo()));
-        }
-
-        @Override
-        public Behavior<Command> on(Decision.CompareFirst compare) {
-            if (compare.possible()) {
-                promotionChecker.tell(new PromotionDataChecker.Compare(
-                        request.seen(), compare.vote().basis()));
-            }
-            return reply(request.replyTo(), ActionOutcome.waitFor(Decision.CompareFirst.WAITING_FOR));
-        }
-
-        @Override
-        public Behavior<Command> on(TransferLeadership move) {
-            progress.doing("transferring the leadership to " + move.to());
-            return forward(
-                    members,
-                    new MemberDecisionExecutor.Transfer(move, request.seen(), request.probed(), request.replyTo()));
-        }
-
-        @Override
-        public Behavior<Command> on(WriteTag write) {
-            progress.doing("tagging the group");
-            return forward(tagger, new GroupTagger.Tag(write, request.seen(), request.replyTo()));
-        }
-
-        @Override
-        public Behavior<Command> on(CompleteLifecycle complete) {
-            progress.doing("completing the lifecycle action");
-            return forward(
-                    hookKeeper,
-                    new LifecycleHookKeeper.Complete(complete.transition(), request.seen(), request.replyTo()));
-        }
-
-        @Override
-        public Behavior<Command> on(HoldLifecycle hold) {
-            progress.doing("extending the lifecycle action");
-            return forward(hookKeeper, new LifecycleHookKeeper.Hold(hold, request.seen(), request.replyTo()));
-        }
-
-        @Override
-        public Behavior<Command> on(WaitForOtherNode left) {
-            return reply(request.replyTo(), ActionOutcome.waitFor(left.to() + " to " + left.change()));
-        }
-
-        @Override
-        public Behavior<Command> on(Wait wait) {
-            return reply(request.replyTo(), ActionOutcome.waitFor(wait.waitingFor()));
-        }
-
-        private Behavior<Command> here() {
-            return placeFile(new FileTask(
-                    request.decision(), StartFacts.of(request.seen()), request.clock(), request.replyTo()));
-        }
-
-        private <T> Behavior<Command> forward(ActorRef<T> actor, T message) {
-            actor.tell(message);
-            return DecisionExecutor.this;
-        }
     }
 }

@@ -15,6 +15,7 @@ import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.files.FileErrors;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.Future;
 
 /** Reads the local files that a run needs. Each reading blocks. */
 record LocalFilesReader(ReconcilerPorts ports) {
@@ -22,26 +23,30 @@ record LocalFilesReader(ReconcilerPorts ports) {
     Contents inspect() throws LocalFiles.Unusable {
         LocalFiles files = ports.files();
         Contents inspected = files.inspect();
-        boolean probes = new StartGate(StartDraft.of(inspected).facts(), ports.policy()).judge()
-                        instanceof StartVerdict.Needs needs
-                && needs.need() == StartVerdict.Need.LISTED_MEMBERS;
-        Contents contents = probes ? files.read() : inspected;
+        StartGate gate = new StartGate(StartFactsDraft.of(inspected).facts(), ports.policy());
+        Contents contents =
+                gate.need().equals(Optional.of(StartVerdict.Need.LISTED_MEMBERS)) ? files.read() : inspected;
         return wouldStartWithShortLog() ? contents.with(files.examine()) : contents;
     }
 
     /**
-     * Takes the lock on the start of etcd and reads the files, or returns empty if another etcd-aws process has the lock. A plan changes
-     * nothing and needs no lock.
+     * Takes the lock on the start of etcd and reads the files, or returns empty if another etcd-aws process has the lock. A command without a
+     * {@code run} and a plan change nothing, and need no lock. If the run has ended meanwhile, the lock is released, because nobody else would do that.
      */
-    Optional<Contents> lockAndRead(Optional<Observation> last) throws LocalFiles.Unusable {
-        return ports.isPlan() || ports.files().tryLock() ? Optional.of(readBeforeProbes(last)) : Optional.empty();
+    Optional<Contents> readFor(Optional<Future<?>> run, Optional<Observation> last) throws LocalFiles.Unusable {
+        try {
+            boolean mayRead = run.isEmpty() || ports.isPlan() || ports.files().tryLock();
+            return mayRead ? Optional.of(readBeforeProbes(last)) : Optional.empty();
+        } finally {
+            run.filter(Future::isDone).ifPresent(ended -> ports.files().unlock());
+        }
     }
 
     /**
      * Loads the current certificates for the probes, and examines the data if there is a reason. That may take long, so it comes before the
      * probes, which must be fresh.
      */
-    Contents readBeforeProbes(Optional<Observation> last) throws LocalFiles.Unusable {
+    private Contents readBeforeProbes(Optional<Observation> last) throws LocalFiles.Unusable {
         LocalFiles files = ports.files();
         Contents contents = files.read();
         Optional<Flaw> difference =

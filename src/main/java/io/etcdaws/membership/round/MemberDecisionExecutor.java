@@ -57,9 +57,7 @@ final class MemberDecisionExecutor extends AbstractBehavior<MemberDecisionExecut
 
     private record FileChecked(Change change, PeersFileWriter.Result result) implements Command {}
 
-    private record RebuildRecorded(Change removal) implements Command {}
-
-    private record RebuildNotRecorded(Change removal, Throwable failure) implements Command {}
+    private record RebuildRecorded(Change removal, Optional<Throwable> failure) implements Command {}
 
     private record ChangeEnded(Change change, ChangeOutcome outcome) implements Command {}
 
@@ -96,8 +94,7 @@ final class MemberDecisionExecutor extends AbstractBehavior<MemberDecisionExecut
         return newReceiveBuilder()
                 .onMessage(Change.class, this::onChange)
                 .onMessage(FileChecked.class, checked -> onFileChecked(checked.change(), checked.result()))
-                .onMessage(RebuildRecorded.class, recorded -> apply(recorded.removal()))
-                .onMessage(RebuildNotRecorded.class, this::onRebuildNotRecorded)
+                .onMessage(RebuildRecorded.class, this::onRebuildRecorded)
                 .onMessage(ChangeEnded.class, this::onChangeEnded)
                 .onMessage(Transfer.class, this::onTransfer)
                 .onMessage(TransferEnded.class, ended -> reply(ended.transfer().replyTo(), outcomeOf(ended.outcome())))
@@ -135,17 +132,15 @@ final class MemberDecisionExecutor extends AbstractBehavior<MemberDecisionExecut
             return member;
         });
         getContext()
-                .pipeToSelf(
-                        recorded,
-                        (done, failure) -> failure == null
-                                ? new RebuildRecorded(removal)
-                                : new RebuildNotRecorded(removal, failure));
+                .pipeToSelf(recorded, (done, failure) -> new RebuildRecorded(removal, Optional.ofNullable(failure)));
         return this;
     }
 
-    private Behavior<Command> onRebuildNotRecorded(RebuildNotRecorded failed) {
-        String why = "cannot record the rebuild beside the peers file: " + failed.failure();
-        return reply(failed.removal().replyTo(), ActionOutcome.failed(ExitCode.PEERS_FILE, why));
+    private Behavior<Command> onRebuildRecorded(RebuildRecorded it) {
+        return it.failure()
+                .map(why -> "cannot record the rebuild beside the peers file: " + why)
+                .map(why -> reply(it.removal().replyTo(), ActionOutcome.failed(ExitCode.PEERS_FILE, why)))
+                .orElseGet(() -> apply(it.removal()));
     }
 
     private Behavior<Command> apply(Change change) {

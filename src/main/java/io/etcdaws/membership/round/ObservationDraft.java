@@ -1,9 +1,8 @@
 package io.etcdaws.membership.round;
 
-import io.etcdaws.membership.round.history.GroupObservationHistory;
-import io.etcdaws.membership.round.history.PendingMembershipChanges;
 import io.etcdaws.membership.round.ports.LocalFiles;
 import io.etcdaws.membership.rules.change.MemberRecordRules;
+import io.etcdaws.membership.rules.lifecycle.VanishedInstancesRules;
 import io.etcdaws.model.ClusterFinder;
 import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.DecisionPolicy.Role;
@@ -15,12 +14,14 @@ import io.etcdaws.model.ObservedHistory;
 import io.etcdaws.model.PeerDetails;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeerState.Serving;
+import io.etcdaws.model.PeriodicWaits;
 import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.InstanceSighting;
 import io.etcdaws.model.aws.InstanceState;
 import io.etcdaws.model.aws.LocalNode;
+import io.etcdaws.model.etcd.EtcdEndpoint;
 import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
@@ -43,6 +44,7 @@ import org.jspecify.annotations.Nullable;
  * input or output, and has no rules.
  *
  * @param history includes the scan of this group
+ * @param probed says where each peer was asked
  * @param details holds the answers of the peers that {@link #detailsNeeded} has named
  * @param lookUp is empty until EC2 has answered, because a missing answer does not mean "not found"
  */
@@ -51,6 +53,7 @@ record ObservationDraft(
         DecisionPolicy policy,
         GroupObservationHistory history,
         ScalingGroup group,
+        Map<HostAddress, EtcdEndpoint> probed,
         Map<HostAddress, PeerState> peers,
         Map<HostAddress, PeerDetails> details,
         Optional<LookUpAnswer> lookUp) {
@@ -76,14 +79,19 @@ record ObservationDraft(
 
     record Finished(ObserverFindings findings, GroupObservationHistory history) {}
 
-    ObservationDraft probed(Map<HostAddress, PeerState> states) {
-        return new ObservationDraft(self, policy, history, group, states, details, lookUp);
+    static ObservationDraft of(
+            LocalNode self, DecisionPolicy policy, GroupObservationHistory history, ScalingGroup group) {
+        return new ObservationDraft(self, policy, history, group, Map.of(), Map.of(), Map.of(), Optional.empty());
+    }
+
+    ObservationDraft probed(Map<HostAddress, EtcdEndpoint> asked, Map<HostAddress, PeerState> states) {
+        return new ObservationDraft(self, policy, history, group, asked, states, details, lookUp);
     }
 
     ObservationDraft detailed(HostAddress peer, PeerDetails answer) {
         Map<HostAddress, PeerDetails> more = new HashMap<>(details);
         more.put(peer, answer);
-        return new ObservationDraft(self, policy, history, group, peers, more, lookUp);
+        return new ObservationDraft(self, policy, history, group, probed, peers, more, lookUp);
     }
 
     List<HostAddress> detailsNeeded() {
@@ -96,7 +104,7 @@ record ObservationDraft(
 
     ObservationDraft lookedUp(LookUps asked, GroupSource.Instances found, MonotonicTime at) {
         return new ObservationDraft(
-                self, policy, history, group, peers, details, Optional.of(new LookUpAnswer(asked, found, at)));
+                self, policy, history, group, probed, peers, details, Optional.of(new LookUpAnswer(asked, found, at)));
     }
 
     /** Returns the instances to look up in EC2 after all probes. An instance that was looked up less than {@code maxAge} ago is left out. */
@@ -118,7 +126,7 @@ record ObservationDraft(
         }
         for (InstanceId id : lost()) {
             if (group.find(id).isEmpty()
-                    && !wasReadAfter(outdated, history.pending().lost().get(id))) {
+                    && !wasReadAfter(outdated, history.waits().lost().get(id))) {
                 ids.add(id);
             }
         }
@@ -141,17 +149,16 @@ record ObservationDraft(
         Map<MemberId, InstanceSighting> reads = new HashMap<>();
         members().values().forEach(member -> read(member).ifPresent(read -> reads.put(member.id(), read)));
 
-        GroupObservationHistory learned =
-                history.withMembers(records(found).after(reads, now)).withClusters(group.clusters(peers, self));
-        PendingMembershipChanges periodic = history.pending()
-                .withGroup(group, readsOfLost(), policy)
+        PeriodicWaits periodic = VanishedInstancesRules.after(history.waits(), group, readsOfLost(), policy)
                 .withTag(group.clusterTag().filter(tag -> !tag.forming()).isPresent());
-        return (group.isQuiet(peers) ? learned : learned.notQuiet()).with(periodic);
+        return history.withPeers(records(found).after(reads, now), group.isQuiet(peers))
+                .withClusters(group.clusters(peers, self))
+                .with(periodic);
     }
 
     /** Returns the expected instances that disappeared at once. The set is empty in one-shot mode, which has no earlier answer. */
     private Set<InstanceId> lost() {
-        return policy.periodic().isPresent() ? history.pending().lostBy(group) : Set.of();
+        return policy.periodic().isPresent() ? VanishedInstancesRules.lostBy(group, history.waits()) : Set.of();
     }
 
     private Map<InstanceId, InstanceSighting> readsOfLost() {

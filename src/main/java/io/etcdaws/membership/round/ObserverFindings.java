@@ -18,7 +18,7 @@ import io.etcdaws.model.time.MonotonicTime;
 import java.util.Map;
 import java.util.Optional;
 
-/** Holds all that the {@link ClusterObserver} has found. The {@link Reconciler} adds the facts about this process to make an {@link Observation}. */
+/** Holds all that the {@link RoundObserver} has found. The {@link Reconciler} adds the facts about this process to make an {@link Observation}. */
 record ObserverFindings(
         MonotonicTime now,
         LocalNode self,

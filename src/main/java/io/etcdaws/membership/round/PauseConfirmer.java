@@ -13,7 +13,6 @@ import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.tag.OperatorPause;
 import io.etcdaws.platform.aws.AwsCallException;
 import io.etcdaws.platform.aws.GroupActions;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;
@@ -77,16 +76,12 @@ final class PauseConfirmer {
         AUDIT.info(
                 "audit {}",
                 MembershipAuditRecord.asJson(
-                                wallClock(),
+                                ports.clock().wallClock(),
                                 seen.self(),
                                 change,
                                 members,
                                 new DecisionReason(Rule.PAUSE, why, List.of()),
                                 new ChangeOutcome.Changed(members, "it is in effect on this node"))
                         .toString());
-    }
-
-    private Instant wallClock() {
-        return ports.clock().wallClock();
     }
 }

@@ -82,9 +82,7 @@ final class PromotionDataChecker extends AbstractBehavior<PromotionDataChecker.C
      */
     private Behavior<Command> compare(Compare request) {
         var comparer = actuators.comparer();
-        if (comparing
-                || comparer.isEmpty()
-                || !request.seen().process().actions().promotionCheck().equals(last)) {
+        if (comparing || comparer.isEmpty() || !request.seen().promotionCheck().equals(last)) {
             return this;
         }
         comparing = true;

@@ -1,17 +1,12 @@
 package io.etcdaws.membership.round;
 
 import io.etcdaws.membership.observe.GroupScanner;
-import io.etcdaws.membership.observe.MetadataReader;
 import io.etcdaws.membership.round.ActionOutcome.Ending;
-import io.etcdaws.membership.round.history.GroupObservationHistory;
 import io.etcdaws.membership.round.ports.ReconcilerPorts;
-import io.etcdaws.membership.rules.AwsOutageRules;
 import io.etcdaws.membership.rules.LastHealthyPeers;
 import io.etcdaws.model.ActionResults;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.aws.InstanceId;
-import io.etcdaws.model.aws.LocalNode;
-import io.etcdaws.platform.ExitCode;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -41,13 +36,11 @@ public final class ReadOnlyObserver extends AbstractBehavior<ReadOnlyObserver.Co
 
     public record Stop() implements Command {}
 
-    private record MetadataRead(Look look, MetadataReader.Reply reply) implements Command {}
-
     private record NoticeChanged(RoundObserver.Noticed noticed) implements Command {}
 
     private record Observed(Look look, RoundObserver.Reply reply) implements Command {}
 
-    private record RetryDue(Look look, LocalNode self) implements Command {}
+    private record RetryDue(Look look) implements Command {}
 
     private record TimedOut() implements Command {}
 
@@ -60,7 +53,6 @@ public final class ReadOnlyObserver extends AbstractBehavior<ReadOnlyObserver.Co
     private final RunProgress progress = new RunProgress();
     private final ActorRef<RoundObserver.Command> observer;
 
-    private Optional<LocalNode> self = Optional.empty();
     private OwnLifecycleTracker lifecycle = OwnLifecycleTracker.atStart(false);
 
     private ReadOnlyObserver(
@@ -75,11 +67,11 @@ public final class ReadOnlyObserver extends AbstractBehavior<ReadOnlyObserver.Co
         this.logger = new RoundLogger(ports.settings().mode(), Level.DEBUG);
         this.reporter = new RoundReporter(ports, logger);
         this.pacing = new RoundPacing(ports.settings(), ports.jitter(), ports.now());
-        var metadata = context.spawn(ports.sources().metadataReader(), "metadata-reader");
         var scanner = context.spawn(ports.sources().groupScanner(), "group-scanner");
         var notices = context.messageAdapter(RoundObserver.Noticed.class, NoticeChanged::new);
+        var subscribers = new RoundObserver.Subscribers(notices::tell, group -> {});
         this.observer = context.spawn(
-                RoundObserver.create(ports, metadata, scanner, progress, notices::tell, Optional.empty()), "observer");
+                RoundObserver.create(ports, scanner, progress, subscribers, Optional.empty()), "observer");
         context.getChildren().forEach(context::watch);
     }
 
@@ -94,10 +86,9 @@ public final class ReadOnlyObserver extends AbstractBehavior<ReadOnlyObserver.Co
     public Receive<Command> createReceive() {
         return newReceiveBuilder()
                 .onMessage(Look.class, this::onLook)
-                .onMessage(MetadataRead.class, this::onMetadataRead)
                 .onMessage(NoticeChanged.class, this::onNoticeChanged)
                 .onMessage(Observed.class, this::onObserved)
-                .onMessage(RetryDue.class, due -> observe(due.look(), due.self()))
+                .onMessage(RetryDue.class, due -> observe(due.look()))
                 .onMessage(
                         TimedOut.class,
                         timedOut -> fail(progress.timedOutAfter(ports.settings().timeout())))
@@ -108,19 +99,7 @@ public final class ReadOnlyObserver extends AbstractBehavior<ReadOnlyObserver.Co
 
     private Behavior<Command> onLook(Look look) {
         timers.startSingleTimer(new TimedOut(), ports.settings().timeout());
-        if (self.isPresent()) {
-            return observe(look, self.get());
-        }
-        observer.tell(new RoundObserver.Identify(
-                getContext().messageAdapter(MetadataReader.Reply.class, reply -> new MetadataRead(look, reply))));
-        return this;
-    }
-
-    private Behavior<Command> onMetadataRead(MetadataRead read) {
-        return read.reply()
-                .fold(
-                        identified -> observe(read.look(), identified.node()),
-                        failed -> fail(new RunResult(ExitCode.METADATA, failed.message())));
+        return observe(look);
     }
 
     private Behavior<Command> onNoticeChanged(NoticeChanged changed) {
@@ -128,15 +107,13 @@ public final class ReadOnlyObserver extends AbstractBehavior<ReadOnlyObserver.Co
         return this;
     }
 
-    private Behavior<Command> observe(Look look, LocalNode node) {
-        self = Optional.of(node);
+    private Behavior<Command> observe(Look look) {
         observer.tell(new RoundObserver.Observe(
-                node,
                 GroupObservationHistory.blank(),
                 Optional.empty(),
                 GroupScanner.Depth.FULL,
-                LastHealthyPeers.NONE,
                 false,
+                LastHealthyPeers.NONE,
                 look.terminated(),
                 getContext().messageAdapter(RoundObserver.Reply.class, reply -> new Observed(look, reply))));
         return this;
@@ -144,28 +121,20 @@ public final class ReadOnlyObserver extends AbstractBehavior<ReadOnlyObserver.Co
 
     private Behavior<Command> onObserved(Observed observed) {
         if (observed.reply() instanceof RoundObserver.Found found) {
-            ObserverFindings findings = found.cluster().findings();
+            ObserverFindings findings = found.findings();
             Observation seen = findings.with(lifecycle.after(findings).forRules(), ActionResults.NONE);
             reporter.observed(seen, found.basis().files());
             timers.cancelAll();
             observed.look().replyTo().tell(seen);
             return this;
         }
-        if (observed.reply() instanceof RoundObserver.AwsFailed failed) {
-            return onAwsFailed(observed.look(), failed);
+        if (observed.reply() instanceof RoundObserver.Unlisted unlisted) {
+            logger.logObstacle(unlisted.why(), ports.now());
+            timers.startSingleTimer(new RetryDue(observed.look()), pacing.after(Ending.WAITING, false, ports.now()));
+            return this;
         }
         // This actor asks for no lock, so it is never locked out.
-        return fail(LocalFilesReader.explain(((RoundObserver.FilesFailed) observed.reply()).failure()));
-    }
-
-    private Behavior<Command> onAwsFailed(Look look, RoundObserver.AwsFailed failed) {
-        if (failed.next() != AwsOutageRules.Next.ASK_AGAIN) {
-            return fail(RunResult.of(failed.failure()));
-        }
-        failed.obstacle(ports.policy()).ifPresent(why -> logger.logObstacle(why, ports.now()));
-        timers.startSingleTimer(
-                new RetryDue(look, self.orElseThrow()), pacing.after(Ending.WAITING, false, ports.now()));
-        return this;
+        return fail(((RoundObserver.Failed) observed.reply()).result());
     }
 
     private Behavior<Command> fail(RunResult result) {

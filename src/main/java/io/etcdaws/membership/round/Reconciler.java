@@ -1,12 +1,9 @@
 package io.etcdaws.membership.round;
 
 import io.etcdaws.membership.launch.LaunchHookExtender;
-import io.etcdaws.membership.observe.GroupScanner;
 import io.etcdaws.membership.observe.GroupScanner.Depth;
-import io.etcdaws.membership.observe.MetadataReader;
 import io.etcdaws.membership.round.ActionOutcome.Ending;
 import io.etcdaws.membership.round.ReconcilerState.Decided;
-import io.etcdaws.membership.round.history.GroupObservationHistory;
 import io.etcdaws.membership.round.ports.Actuators;
 import io.etcdaws.membership.round.ports.ReconcilerPorts;
 import io.etcdaws.membership.rules.AwsOutageRules;
@@ -21,7 +18,6 @@ import io.etcdaws.model.LastSnapshotState;
 import io.etcdaws.model.LastSnapshotState.Attempt;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PromotionCheckResult;
-import io.etcdaws.model.aws.LocalNode;
 import io.etcdaws.model.check.Condition;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.platform.ExitCode;
@@ -44,8 +40,8 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
 /**
- * Runs rounds. The methods follow the steps of a round: identify this instance, observe (scan the group and probe the peers), decide,
- * act, and pause. Only one step is under way at a time.
+ * Runs rounds. The methods follow the steps of a round: observe, decide, act, and pause.
+ * Only one step is under way at a time.
  *
  * <p>One-shot mode ends with the first final decision, or at its time limit. Periodic mode runs until it is told to finish.
  */
@@ -57,10 +53,6 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
 
     /** Asks for the next round without a pause. */
     public record DecideSoon() implements Command {}
-
-    private record StartRecalled(StartFacts facts, RunResult failure) implements Command {}
-
-    private record MetadataRead(MetadataReader.Reply reply) implements Command {}
 
     private record Observed(RoundObserver.Reply reply) implements Command {}
 
@@ -83,8 +75,6 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
     private final RoundPacing pacing;
     private final RunProgress progress = new RunProgress();
     private final boolean hasHashes;
-    private final ActorRef<MetadataReader.Command> metadata;
-    private final ActorRef<GroupScanner.Command> scanner;
     private final ActorRef<RoundObserver.Command> observer;
     private final ActorRef<LifecycleHookKeeper.Command> hookKeeper;
     private final Optional<ActorRef<LastSnapshotSaver.Command>> saver;
@@ -93,9 +83,6 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
 
     private ReconcilerState known;
     private boolean acting;
-
-    /** Whether the observer has facts with which etcd may start if a round fails. */
-    private boolean knowsStart;
 
     private Reconciler(
             ActorContext<Command> context,
@@ -120,8 +107,7 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
         var tagAnswers = learnFrom(GroupTagger.Answer.class, ReconcilerState::tagAnswered);
         var checks = learnFrom(PromotionCheckResult.class, ReconcilerState::votesChecked);
 
-        this.metadata = spawn(ports.sources().metadataReader(), "metadata-reader");
-        this.scanner = spawn(ports.sources().groupScanner(), "group-scanner");
+        var scanner = spawn(ports.sources().groupScanner(), "group-scanner");
         this.hookKeeper = spawn(
                 LifecycleHookKeeper.create(
                         ports, actuators.group(), known.lifecycle().forRules(), missingHooks),
@@ -132,8 +118,11 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
                     noticed.self(), noticed.notices().notice()));
             notices.tell(noticed);
         };
-        this.observer = spawn(
-                RoundObserver.create(ports, metadata, scanner, progress, subscriber, Optional.of(result)), "observer");
+        // The hook keeper needs a group for its heartbeats even if no round ever ends.
+        var subscribers =
+                new RoundObserver.Subscribers(subscriber, it -> hookKeeper.tell(new LifecycleHookKeeper.GroupSeen(it)));
+        this.observer =
+                spawn(RoundObserver.create(ports, scanner, progress, subscribers, Optional.of(result)), "observer");
         this.saver = actuators
                 .snapshots()
                 .map(snapshots -> spawn(LastSnapshotSaver.create(ports, snapshots, attempts), "last-snapshot-saver"));
@@ -164,11 +153,9 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
     @Override
     public Receive<Command> createReceive() {
         return newReceiveBuilder()
-                .onMessage(StartRecalled.class, recalled -> onStartRecalled(recalled.facts(), recalled.failure()))
-                .onMessage(MetadataRead.class, read -> onMetadataRead(read.reply()))
                 .onMessage(Observed.class, observed -> onObserved(observed.reply()))
                 .onMessage(Acted.class, acted -> onActed(acted.outcome()))
-                .onMessage(RoundDue.class, due -> nextRound())
+                .onMessage(RoundDue.class, due -> observe())
                 .onMessage(Learned.class, learned -> learn(learned.update().apply(known)))
                 .onMessage(DecideSoon.class, soon -> learn(known.urgent()))
                 .onMessage(Finish.class, finish -> acting ? learn(known.finishing()) : draining())
@@ -185,57 +172,38 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
         }
         known = reporter.begin(known);
         if (ports.isPlan() || ports.policy().role() == Role.PROXY) {
-            return identify();
+            return observe();
         }
-        // The hook keeper needs a group for its heartbeats even if no round ever ends.
-        observer.tell(new RoundObserver.ObserveStart(
-                group -> hookKeeper.tell(new LifecycleHookKeeper.GroupSeen(group)),
-                getContext().messageAdapter(RoundObserver.Reply.class, Observed::new)));
+        observer.tell(new RoundObserver.ObserveStart(observed()));
         return this;
     }
 
     private Behavior<Command> onStartObserved(StartFacts facts) {
-        knowsStart = true;
         StartGate gate = new StartGate(facts, ports.policy());
         reporter.judged(facts, gate.judge());
-        return gate.decide().map(decision -> actWithoutRound(decision, facts)).orElseGet(this::identify);
+        return gate.decide().map(decision -> actWithoutRound(decision, facts)).orElseGet(this::observe);
     }
 
-    // Step 1: Identify this instance. After that has succeeded once, the rounds skip this step.
+    // Step 1: Let the observer take the local lock, scan the group and probe the peers.
 
-    private Behavior<Command> nextRound() {
-        return known.self().map(this::observe).orElseGet(this::identify);
-    }
-
-    private Behavior<Command> identify() {
-        observer.tell(
-                new RoundObserver.Identify(getContext().messageAdapter(MetadataReader.Reply.class, MetadataRead::new)));
-        return this;
-    }
-
-    private Behavior<Command> onMetadataRead(MetadataReader.Reply reply) {
-        return reply.fold(
-                identified -> observe(identified.node()),
-                failed -> startWithOwnDataOrFail(new RunResult(ExitCode.METADATA, failed.message())));
-    }
-
-    // Step 2: Let the observer take the local lock, scan the group and probe the peers.
-
-    private Behavior<Command> observe(LocalNode self) {
-        known = reporter.begin(known.identified(self));
+    private Behavior<Command> observe() {
+        known = reporter.begin(known);
         progress.doing("observing the group and its peers");
         hookKeeper.tell(new LifecycleHookKeeper.RoundBegan(known.lifecycle().forRules()));
         observer.tell(new RoundObserver.Observe(
-                self,
                 known.history(),
                 known.last().map(Decided::seen),
                 // A cluster that needed no change is only checked briefly.
                 known.round().followsConverged() ? Depth.LIGHT : Depth.FULL,
-                known.recheck(),
                 !known.settled(),
+                known.recheck(),
                 Set.of(),
-                getContext().messageAdapter(RoundObserver.Reply.class, Observed::new)));
+                observed()));
         return this;
+    }
+
+    private ActorRef<RoundObserver.Reply> observed() {
+        return getContext().messageAdapter(RoundObserver.Reply.class, Observed::new);
     }
 
     private Behavior<Command> onObserved(RoundObserver.Reply reply) {
@@ -243,31 +211,16 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
             return onStartObserved(start.facts());
         }
         if (reply instanceof RoundObserver.Found found) {
-            return decide(addOwnFacts(found.cluster().findings()), found);
+            return decide(addOwnFacts(found.findings()), found);
         }
-        if (reply instanceof RoundObserver.AwsFailed failed) {
-            return onAwsFailed(failed);
+        if (reply instanceof RoundObserver.Unlisted unlisted) {
+            return goOn(ActionOutcome.waitFor("the group to list this instance").because(unlisted.why()));
         }
         if (reply instanceof RoundObserver.LockedOut lockedOut) {
             launchExtender.tell(new LaunchHookExtender.LockedOut(lockedOut.self()));
             return goOn(ActionOutcome.waitFor("another etcd-aws process on this machine"));
         }
-        return fail(LocalFilesReader.explain(((RoundObserver.FilesFailed) reply).failure()));
-    }
-
-    private Behavior<Command> onAwsFailed(RoundObserver.AwsFailed failed) {
-
-        failed.obstacle(ports.policy()).ifPresent(why -> logger.logObstacle(why, ports.now()));
-        return switch (failed.next()) {
-            case USE_LAST_ANSWER -> observeAgain(failed.basis().during(failed.failure()));
-            case ASK_AGAIN -> goOn(ActionOutcome.waitFor("the group to list this instance"));
-            case FAIL -> startWithOwnDataOrFail(RunResult.of(failed.failure()));
-        };
-    }
-
-    private Behavior<Command> observeAgain(RoundObserver.ScanAndProbe basis) {
-        observer.tell(basis);
-        return this;
+        return startWithOwnDataOrFail((RoundObserver.Failed) reply);
     }
 
     /** Adds what only this process knows to the findings. That includes the latest notice, so a node that was told to terminate during the probes does not join. */
@@ -276,7 +229,7 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
         return findings.with(known.lifecycle().forRules(), known.actions());
     }
 
-    // Step 3: Decide, with the pure rules.
+    // Step 2: Decide, with the pure rules.
 
     private Behavior<Command> decide(Observation seen, RoundObserver.Found found) {
         hookKeeper.tell(new LifecycleHookKeeper.Observed(seen));
@@ -285,16 +238,21 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
         if (basis.outage().isPresent() && !AwsOutageRules.isBridged(known.notice())) {
             return fail(RunResult.of(basis.outage().get()));
         }
+        basis.outage()
+                .ifPresent(failure ->
+                        logger.logObstacle(failure.getMessage() + AwsOutageRules.WHY_IT_IS_BRIDGED, ports.now()));
         executor.tell(new DecisionExecutor.Observed(seen));
         // A plan cannot compare the members' data, so it shows the change that follows if their data agrees.
         Decision decision = ports.isPlan()
                 ? PlanRules.decide(seen, ports.policy())
                 : PromotionComparisonRules.compareFirst(Decider.decide(seen, ports.policy()), seen, hasHashes);
         if (!basis.lastHealthy().allows(decision, seen)) {
-            return observeAgain(basis.withFullProbes());
+            observer.tell(basis.withFullProbes());
+            return this;
         }
         List<Condition> conditions = reporter.observed(seen, basis.files());
-        GroupObservationHistory history = found.cluster().history().after(seen);
+        GroupObservationHistory history =
+                found.history().with(found.history().placements().after(seen));
         known = known.decided(seen, decision, conditions, history);
         progress.decided(decision);
         hookKeeper.tell(new LifecycleHookKeeper.Decided(seen.group(), decision));
@@ -306,8 +264,7 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
         reporter.decided(decision);
         new LocalDataActions(ports).storeIfChanged(history.placements(), basis.files());
         launchExtender.tell(new LaunchHookExtender.Observed(seen));
-        return act(replyTo ->
-                new DecisionExecutor.Execute(decision, seen, found.cluster().probed(), basis.clock(), replyTo));
+        return act(replyTo -> new DecisionExecutor.Execute(decision, seen, found.probed(), basis.clock(), replyTo));
     }
 
     private void saveLastSnapshotIfDue(ActorRef<LastSnapshotSaver.Command> to, Observation seen) {
@@ -321,29 +278,23 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
         });
     }
 
-    /** Handles a failure of AWS or the metadata: etcd starts with its own data if that is safe, and otherwise the round fails. */
-    private Behavior<Command> startWithOwnDataOrFail(RunResult failure) {
-        if (!knowsStart || known.settled()) {
-            return fail(failure);
+    /** If AWS or the metadata has failed, etcd starts with its own data if that is safe. Otherwise the round fails. */
+    private Behavior<Command> startWithOwnDataOrFail(RoundObserver.Failed failed) {
+        Optional<Decision> decision = failed.start().flatMap(facts -> new StartGate(facts, ports.policy()).decide());
+        if (decision.isEmpty()) {
+            return fail(failed.result());
         }
-        observer.tell(new RoundObserver.RecallStart(
-                getContext().messageAdapter(StartFacts.class, facts -> new StartRecalled(facts, failure))));
-        return this;
-    }
-
-    private Behavior<Command> onStartRecalled(StartFacts facts, RunResult failure) {
-        Optional<Decision> decision = new StartGate(facts, ports.policy()).decide();
-        decision.ifPresent(any -> reporter.cannotAskPeers(failure));
-        return decision.map(it -> actWithoutRound(it, facts)).orElseGet(() -> fail(failure));
+        reporter.cannotAskPeers(failed.result());
+        return actWithoutRound(decision.get(), failed.start().orElseThrow());
     }
 
     private Behavior<Command> actWithoutRound(Decision decision, StartFacts facts) {
         reporter.decided(decision, facts);
         progress.decided(decision);
-        return act(replyTo -> new DecisionExecutor.ExecuteStart(decision, facts, replyTo));
+        return act(replyTo -> new DecisionExecutor.PlaceFile(decision, facts, ports::now, replyTo));
     }
 
-    // Step 4: Let the executor carry the decision out.
+    // Step 3: Let the executor carry the decision out.
 
     private Behavior<Command> act(Function<ActorRef<ActionOutcome>, DecisionExecutor.Command> request) {
         acting = true;
@@ -353,10 +304,10 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
 
     private Behavior<Command> onActed(ActionOutcome outcome) {
         acting = false;
-        return outcome.fold(this::goOn, this::fail);
+        return outcome instanceof ActionOutcome.GoOn it ? goOn(it) : fail(((ActionOutcome.Last) outcome).result());
     }
 
-    // Step 5: End the round, and pause until the next one.
+    // Step 4: End the round, and pause until the next one.
 
     private Behavior<Command> goOn(ActionOutcome.GoOn outcome) {
         outcome.obstacle().ifPresent(why -> logger.logObstacle(why, ports.now()));
@@ -391,7 +342,7 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
             return draining();
         }
         if (pause.isZero()) {
-            return nextRound();
+            return observe();
         }
         timers.startSingleTimer(RoundDue.class, new RoundDue(), pause);
         return this;

@@ -1,8 +1,8 @@
 package io.etcdaws.membership.round;
 
 import io.etcdaws.membership.round.ActionOutcome.Ending;
-import io.etcdaws.membership.round.history.GroupObservationHistory;
 import io.etcdaws.membership.rules.LastHealthyPeers;
+import io.etcdaws.membership.rules.change.ChangeTurnRules;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Decision.CompleteLifecycle;
 import io.etcdaws.membership.rules.decision.Decision.TransferLeadership;
@@ -14,7 +14,6 @@ import io.etcdaws.model.MemberRecord;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.OwnMemberFinder;
 import io.etcdaws.model.PromotionCheckResult;
-import io.etcdaws.model.aws.LocalNode;
 import io.etcdaws.model.aws.TerminationNotice;
 import io.etcdaws.model.check.Condition;
 import io.etcdaws.model.etcd.ClusterId;
@@ -27,12 +26,10 @@ import java.util.Set;
 /**
  * Holds all that the {@link Reconciler} has learned in its run.
  *
- * @param self is empty until the metadata has named this instance
  * @param last is the last round that reached a decision
  */
 record ReconcilerState(
         Progress round,
-        Optional<LocalNode> self,
 
         GroupObservationHistory history,
         Optional<Decided> last,
@@ -53,7 +50,6 @@ record ReconcilerState(
     static ReconcilerState atStart(Optional<ClusterId> seenEarlier, boolean hasBackup) {
         return new ReconcilerState(
                 new Progress(0, MonotonicTime.LONG_AGO, false, false, false),
-                Optional.empty(),
                 GroupObservationHistory.blank()
                         .withClusters(seenEarlier.map(Set::of).orElse(Set.of())),
                 Optional.empty(),
@@ -106,10 +102,6 @@ record ReconcilerState(
                 .isPresent();
     }
 
-    ReconcilerState identified(LocalNode node) {
-        return new ReconcilerState(round, Optional.of(node), history, last, lifecycle, actions);
-    }
-
     ReconcilerState inNextRound(MonotonicTime now) {
         return with(new Progress(round.number() + 1, now, round.followsConverged(), false, false))
                 .with(lifecycle.inRoundAt(now));
@@ -120,8 +112,7 @@ record ReconcilerState(
             Observation seen, Decision decision, List<Condition> conditions, GroupObservationHistory learned) {
         return new ReconcilerState(
                 new Progress(round.number(), round.startedAt(), round.followsConverged(), false, false),
-                self,
-                learned.with(learned.pending().withDecision(decision, seen.now())),
+                learned.with(ChangeTurnRules.after(learned.waits(), decision, seen.now())),
                 Optional.of(new Decided(round.number(), seen, decision, conditions)),
                 lifecycle,
                 actions);
@@ -174,7 +165,7 @@ record ReconcilerState(
     }
 
     private ReconcilerState with(Progress progress) {
-        return new ReconcilerState(progress, self, history, last, lifecycle, actions);
+        return new ReconcilerState(progress, history, last, lifecycle, actions);
     }
 
     ReconcilerState noticed(RoundObserver.Noticed latest) {
@@ -199,10 +190,10 @@ record ReconcilerState(
     }
 
     ReconcilerState with(OwnLifecycleTracker latest) {
-        return new ReconcilerState(round, self, history, last, latest, actions);
+        return new ReconcilerState(round, history, last, latest, actions);
     }
 
     private ReconcilerState with(ActionResults latest) {
-        return new ReconcilerState(round, self, history, last, lifecycle, latest);
+        return new ReconcilerState(round, history, last, lifecycle, latest);
     }
 }

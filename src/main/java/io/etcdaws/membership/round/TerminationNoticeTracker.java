@@ -22,10 +22,10 @@ record TerminationNoticeTracker(Optional<TerminationNotice> notice, MonotonicTim
      * was done for the old one.
      */
     TerminationNoticeTracker after(TerminationNoticeWatcher.Event event, MonotonicTime now) {
-        Optional<TerminationNotice> heard = event.fold(TerminationNoticeWatcher.Noticed::notice, unknown -> {
+        if (event instanceof TerminationNoticeWatcher.NoticesUnknown unknown) {
             log.warn("cannot read termination notices: {}", unknown.message());
-            return notice;
-        });
+        }
+        Optional<TerminationNotice> heard = event instanceof TerminationNoticeWatcher.Noticed it ? it.notice() : notice;
         if (heard.equals(notice)) {
             return this;
         }

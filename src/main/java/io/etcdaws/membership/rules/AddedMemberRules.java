@@ -45,8 +45,8 @@ record AddedMemberRules(Member own, ClusterView view, Observation observation) {
                     "stop etcd on this node, rename the directory member in its data directory, and start it again",
                     Rule.START_AS_ADDED_MEMBER.because(why, evidence)));
         }
-        boolean fileAndData = observation.process().actions().settled()
-                && observation.dataDirectory().holdsData();
+        boolean fileAndData =
+                observation.isSettled() && observation.dataDirectory().holdsData();
         if (fileAndData && here instanceof NotServing) {
             String why = "the peers file is in place, but etcd does not run; its data may belong to a removed"
                     + " member or another cluster";
@@ -99,8 +99,7 @@ record AddedMemberRules(Member own, ClusterView view, Observation observation) {
                 .map(PeerUrl::host)
                 .filter(this::mayAnswer)
                 .findFirst()
-                .filter(host -> ClusterFinder.waitsFor(stateAt(host))
-                        .or(stateAt(host)::reportedCluster)
+                .filter(host -> ClusterFinder.clusterOf(stateAt(host))
                         .filter(id -> !id.equals(view.id()))
                         .isPresent())
                 .map(host -> Wait.untilSafe(

@@ -17,26 +17,16 @@ public record AwsOutageRules(
         boolean hasEarlierAnswer,
         Optional<MonotonicTime> unlistedSince,
         boolean periodic) {
+    public static final String WHY_IT_IS_BRIDGED =
+            "; EC2 terminates this instance within two minutes, so this node uses the last answer";
+
     public enum Next {
         /** The round uses the last answer about the group. */
         USE_LAST_ANSWER,
         /** The round waits, because the answers of AWS may be delayed. Periodic mode asks again in any case. */
         ASK_AGAIN,
         /** The round fails, unless etcd can start with its own data. */
-        FAIL;
-
-        /** Returns the text that the log adds to the failure of AWS, or empty if the round fails. */
-        public Optional<String> explain(DecisionPolicy policy) {
-            return switch (this) {
-                case USE_LAST_ANSWER ->
-                    Optional.of("; EC2 terminates this instance within two minutes, so this node uses the last answer");
-                case ASK_AGAIN ->
-                    Optional.of("; checking again for "
-                            + ObservationText.duration(policy.membership().confirmAfter())
-                            + ", because the answers of AWS may be delayed");
-                case FAIL -> Optional.empty();
-            };
-        }
+        FAIL
     }
 
     public Next next(MonotonicTime now, DecisionPolicy policy) {
@@ -47,6 +37,13 @@ public record AwsOutageRules(
                 .filter(since -> now.isBefore(since.plus(policy.membership().confirmAfter())))
                 .isPresent();
         return unconfirmed && !periodic ? Next.ASK_AGAIN : Next.FAIL;
+    }
+
+    /** Returns the text that the log adds to the failure of AWS. */
+    public static String whyItAsksAgain(DecisionPolicy policy) {
+        return "; checking again for "
+                + ObservationText.duration(policy.membership().confirmAfter())
+                + ", because the answers of AWS may be delayed";
     }
 
     /** Returns whether a round may decide without AWS. A spot instance that EC2 interrupts only leaves the cluster, and needs no AWS for that. */

@@ -234,8 +234,7 @@ public final class Decider {
      */
     private boolean leavesItToNextStart() {
         return policy.periodic().isPresent()
-                && (observation.process().actions().settled()
-                        || observation.dataDirectory().examination().notes().startedByOnce());
+                && (observation.isSettled() || observation.examination().notes().startedByOnce());
     }
 
     private Decision startWithOwnData(String why) {
@@ -275,8 +274,7 @@ public final class Decider {
     }
 
     private Decision decideForSeveralClusters() {
-        boolean starts =
-                policy.role() == Role.MEMBER && !observation.process().actions().settled();
+        boolean starts = policy.role() == Role.MEMBER && !observation.isSettled();
         if (starts && observation.dataDirectory().holdsData()) {
             return startWithOwnData("the group has members of more than one cluster");
         }

@@ -15,6 +15,7 @@ import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.EarlierBackup;
+import io.etcdaws.model.GroupStability;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.OwnMemberFinder;
@@ -65,24 +66,23 @@ public record FormClusterRules(Observation observation, DecisionPolicy policy) {
             "on each node whose etcd waits for that cluster, stop etcd, move its member directory away, and start it again. If the nodes then wait for a member, follow the advice in their logs";
 
     static Decision decide(Observation observation, DecisionPolicy policy) {
-        FormClusterRules formClusterRules = new FormClusterRules(observation, policy);
-        Decision decision = formClusterRules
-                .startIfDataMayBeHidden()
+        FormClusterRules rules = new FormClusterRules(observation, policy);
+        Decision decision = rules.startIfDataMayBeHidden()
                 .or(() -> JoinEligibilityRules.ofSelf(observation, RULE))
-                .or(formClusterRules::waitForEarlierCluster)
-                .or(formClusterRules::waitForConfirmedRestore)
-                .or(formClusterRules::waitForEarlierBackup)
-                .or(formClusterRules::waitForFirstRestore)
-                .or(formClusterRules::waitIfFoundedBefore)
-                .or(formClusterRules::adoptFormingCluster)
-                .or(formClusterRules::waitForUnknownPeers)
-                .or(formClusterRules::formAnnouncedCluster)
-                .or(formClusterRules::waitForLeavingInstances)
-                .or(formClusterRules::waitForCompleteGroup)
-                .or(formClusterRules::waitForAddresses)
-                .or(formClusterRules::waitForStableGroup)
-                .orElseGet(() -> formClusterRules.form(InitialClusterBuilder.ofGroup(observation, policy)));
-        return formClusterRules.tags().requireAnnouncement(decision);
+                .or(rules::waitForEarlierCluster)
+                .or(rules::waitForConfirmedRestore)
+                .or(rules::waitForEarlierBackup)
+                .or(rules::waitForFirstRestore)
+                .or(rules::waitIfFoundedBefore)
+                .or(rules::adoptFormingCluster)
+                .or(rules::waitForUnknownPeers)
+                .or(rules::formAnnouncedCluster)
+                .or(rules::waitForLeavingInstances)
+                .or(rules::waitForCompleteGroup)
+                .or(rules::waitForAddresses)
+                .or(rules::waitForStableGroup)
+                .orElseGet(() -> rules.form(InitialClusterBuilder.ofGroup(observation, policy)));
+        return rules.tags().requireAnnouncement(decision);
     }
 
     private GroupTagRules tags() {
@@ -208,8 +208,7 @@ public record FormClusterRules(Observation observation, DecisionPolicy policy) {
      * wait for this node again.
      */
     private Optional<Decision> waitForConfirmedRestore() {
-        if (observation.tag().isPresent()
-                || !observation.dataDirectory().examination().notes().confirmedRestore()) {
+        if (observation.tag().isPresent() || !observation.examination().notes().confirmedRestore()) {
             return Optional.empty();
         }
         String time = ObservationText.duration(StoppedEtcdExamination.CONFIRMATION_COUNTS_FOR);
@@ -444,21 +443,15 @@ public record FormClusterRules(Observation observation, DecisionPolicy policy) {
 
     /** Waits until the group has been unchanged for a while, because a machine that boots refuses connections until its etcd has started. */
     private Optional<Decision> waitForStableGroup() {
-        boolean stable = observation
-                                .history()
-                                .stability()
-                                .lasting()
-                                .compareTo(policy.bootstrap().stableMargin())
-                        >= 0
-                && observation.history().stability().scans() >= 2;
-        if (stable) {
+        GroupStability stability = observation.history().stability();
+        Duration margin = policy.bootstrap().stableMargin();
+        if (stability.lasting().compareTo(margin) >= 0 && stability.scans() >= 2) {
             return Optional.empty();
         }
         return Optional.of(Wait.forTime(
                 "the group to stay unchanged for "
-                        + ObservationText.duration(policy.bootstrap().stableMargin()) + " ("
-                        + ObservationText.duration(
-                                observation.history().stability().lasting()) + " so far)",
+                        + ObservationText.duration(margin) + " ("
+                        + ObservationText.duration(stability.lasting()) + " so far)",
                 RULE.because("all nodes must see the same group before they form a cluster")));
     }
 

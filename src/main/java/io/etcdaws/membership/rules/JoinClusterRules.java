@@ -15,14 +15,12 @@ import io.etcdaws.membership.rules.decision.DecisionReason;
 import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.membership.rules.lifecycle.JoinEligibilityRules;
 import io.etcdaws.model.ClusterFinder;
-import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.DecisionPolicy.JoinAs;
 import io.etcdaws.model.FoundClusters;
 import io.etcdaws.model.MembershipChange.Add;
 import io.etcdaws.model.MembershipChange.Promote;
-import io.etcdaws.model.MembershipChange.Remove;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.OwnMemberFinder;
@@ -39,7 +37,6 @@ import io.etcdaws.model.aws.LifecycleState;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.EtcdVersion;
 import io.etcdaws.model.etcd.Member;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -48,7 +45,7 @@ import java.util.stream.Collectors;
 /**
  * Joins a cluster with quorum (rule {@code join-cluster} in docs/rules.md).
  *
- * <p>Limit: nodes join one at a time. If etcd does not start on a joining node, the other new nodes wait.
+ * <p>Limit: nodes join one at a time. If etcd does not start on a joining node, the other new nodes wait until its learner is removed, or its voter's instance ends.
  */
 record JoinClusterRules(ClusterView view, Observation observation, DecisionPolicy policy) {
     static Decision decide(ClusterView view, Observation observation, DecisionPolicy policy) {
@@ -57,6 +54,7 @@ record JoinClusterRules(ClusterView view, Observation observation, DecisionPolic
                 .checkAdmission()
                 .or(joinClusterRules::removeDeadMember)
                 .or(joinClusterRules::promoteReadyLearner)
+                .or(joinClusterRules::removeStuckLearner)
                 .or(joinClusterRules::waitForOtherJoins)
                 .or(joinClusterRules::waitForUsablePeerUrl)
                 .orElseGet(joinClusterRules::add);
@@ -85,12 +83,8 @@ record JoinClusterRules(ClusterView view, Observation observation, DecisionPolic
      * node out, and neither does the disk of a directory that etcd may not use.
      */
     private Optional<Decision> waitForDiskSpace() {
-        long database = view.leader()
-                .flatMap(view::find)
-                .map(leader -> view.databaseOf(leader).size())
-                .orElse(0L);
+        long database = view.databaseOfLeader().size();
         return observation
-                .dataDirectory()
                 .examination()
                 .freeSpace()
                 .filter(free -> observation.dataDirectory().isEmpty() && database > 0 && !free.fits(database))
@@ -110,7 +104,7 @@ record JoinClusterRules(ClusterView view, Observation observation, DecisionPolic
     private Optional<Decision> waitOnStandby() {
         boolean onStandby =
                 observation.lifecycle().filter(LifecycleState::isStandby).isPresent();
-        return onStandby && periodic() && observation.process().actions().settled()
+        return onStandby && periodic() && observation.isSettled()
                 ? Optional.of(Wait.forOthers(
                         "a start of etcd, or the end of the standby",
                         reason("this instance is on standby, and its etcd does not run")))
@@ -161,11 +155,8 @@ record JoinClusterRules(ClusterView view, Observation observation, DecisionPolic
     /** Waits if the tag names another cluster and the group is incomplete, because the answer of AWS may lack the instances of the tagged cluster. */
     private Optional<Decision> waitForTaggedCluster() {
         ScalingGroup group = observation.group();
-        Optional<ClusterTag> tagged = group.clusterTag();
-        if (tagged.isEmpty() || !group.lacksInstances()) {
-            return Optional.empty();
-        }
-        return tagged.filter(tag -> !tag.forming() && !tag.names(view.id()))
+        return group.clusterTag()
+                .filter(tag -> group.lacksInstances() && !tag.forming() && !tag.names(view.id()))
                 .filter(tag -> !policy.givesUp(tag.cluster()))
                 .map(tag -> Wait.untilSafe(
                         "cluster " + tag.cluster() + " to serve",
@@ -199,7 +190,16 @@ record JoinClusterRules(ClusterView view, Observation observation, DecisionPolic
 
     /** Periodic mode leaves that to the node whose turn it is. */
     private Optional<ChangeMembership> promoteReadyLearner() {
-        return periodic() ? Optional.empty() : new LearnerRules(view, observation, Duration.ZERO).promoteFirstReady();
+        return learners().promoteFirstReady().filter(any -> !periodic());
+    }
+
+    /** Without periodic mode, nobody else removes a learner that keeps this node waiting. */
+    private Optional<ChangeMembership> removeStuckLearner() {
+        return learners().removeFirstStuck(policy.membership().stableAfter()).filter(any -> !hasPeriodicMode());
+    }
+
+    private LearnerRules learners() {
+        return new LearnerRules(view, observation);
     }
 
     /**
@@ -280,12 +280,7 @@ record JoinClusterRules(ClusterView view, Observation observation, DecisionPolic
     }
 
     private boolean mayCopyDisputedData() {
-        return !observation
-                .process()
-                .actions()
-                .promotionCheck()
-                .disputedIn(view)
-                .isEmpty();
+        return !observation.promotionCheck().disputedIn(view).isEmpty();
     }
 
     private Decision refuseWithoutLearners() {
@@ -314,7 +309,7 @@ record JoinClusterRules(ClusterView view, Observation observation, DecisionPolic
         if (inGroup.isPresent()) {
             // Without periodic mode, a learner whose instance terminates does not leave by itself.
             DecisionReason reason = reason("the group has one learner at a time");
-            return !periodic() && new LearnerRules(view, observation, Duration.ZERO).isFitToVote(inGroup.get())
+            return !periodic() && learners().isFitToVote(inGroup.get())
                     ? new ChangeMembership(new Promote(inGroup.get()), view, reason)
                     : Wait.forOthers(inGroup.get() + " to become a voter", reason);
         }
@@ -325,16 +320,10 @@ record JoinClusterRules(ClusterView view, Observation observation, DecisionPolic
 
     /** Removes a learner whose instance is outside the group. A foreign learner is somebody else's, and stays. */
     private Decision makeRoomBeside(List<Member> learners) {
-        Optional<Member> detached = new LearnerRules(view, observation, Duration.ZERO)
-                .outside(policy.membership().removeAfter()).stream()
-                        .filter(learner -> QuorumRules.allowsForced(new Remove(learner), view))
-                        .findFirst();
-        if (detached.isPresent()) {
-            return new ChangeMembership(
-                    new Remove(detached.get()),
-                    view,
-                    Rule.REMOVE_STUCK_LEARNER.because(
-                            detached.get() + " is outside the group, and etcd accepts no further learner"));
+        Optional<ChangeMembership> removal =
+                learners().removeFirstOutside(policy.membership().removeAfter());
+        if (removal.isPresent()) {
+            return removal.get();
         }
         String names = learners.stream().map(Member::toString).collect(Collectors.joining(", "));
         return Wait.untilSafe(
@@ -348,7 +337,7 @@ record JoinClusterRules(ClusterView view, Observation observation, DecisionPolic
 
     /** Periodic mode promotes a learner after it has proven to be reachable. One-shot mode alone never could. */
     private boolean hasPeriodicMode() {
-        return periodic() || observation.dataDirectory().examination().notes().periodicModeRuns();
+        return periodic() || observation.examination().notes().periodicModeRuns();
     }
 
     private boolean periodic() {

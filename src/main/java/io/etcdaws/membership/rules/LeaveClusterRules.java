@@ -48,7 +48,7 @@ import java.util.stream.Collectors;
  * <p>Limit: an interrupted spot instance does not wait for its replacement. The last voter cannot leave, so its instance waits for a
  * replacement.
  */
-public final class LeaveClusterRules {
+record LeaveClusterRules(TerminationNotice notice, Observation observation, DecisionPolicy policy, Periodic periodic) {
     private static final Fix TO_GET_MEMBERS = Fix.of("start more members, or let new ones join");
     private static final String TO_SHUT_DOWN = "to shut down the whole cluster, set the group's desired capacity to 0";
 
@@ -63,21 +63,6 @@ public final class LeaveClusterRules {
             "to terminate without a snapshot, stop periodic mode on this node, so that the terminate hook expires",
             ExternalCommand.STOP_PERIODIC_MODE.here());
 
-    private final TerminationNotice notice;
-    private final Observation observation;
-    private final DecisionPolicy policy;
-    private final Periodic periodic;
-    private final LeavingNodeDataRules data;
-
-    private LeaveClusterRules(
-            TerminationNotice notice, Observation observation, DecisionPolicy policy, Periodic periodic) {
-        this.notice = notice;
-        this.observation = observation;
-        this.policy = policy;
-        this.periodic = periodic;
-        this.data = new LeavingNodeDataRules(observation, policy);
-    }
-
     /** Returns the decision of a terminating node, or empty for other nodes. */
     static Optional<Decision> decideIfTerminating(FoundClusters found, Observation observation, DecisionPolicy policy) {
         if (policy.periodic().isEmpty() && LastSnapshotState.endsEtcd(observation)) {
@@ -86,15 +71,15 @@ public final class LeaveClusterRules {
                     "the group to end this instance, or to need it again", Rule.LEAVE_CLUSTER.because(why)));
         }
         return ifNoticed(observation, policy)
-                .filter(leaveClusterRules -> leaveClusterRules.notice.isCertain())
-                .map(leaveClusterRules -> leaveClusterRules.prepareTermination(found));
+                .filter(rules -> rules.notice.isCertain())
+                .map(rules -> rules.prepareTermination(found));
     }
 
     /** Returns the decision of a node that EC2 may terminate soon, or empty if there is nothing to do. */
     static Optional<Decision> decideIfAtRisk(ClusterView view, Observation observation, DecisionPolicy policy) {
         return ifNoticed(observation, policy)
-                .filter(leaveClusterRules -> !leaveClusterRules.notice.isCertain())
-                .flatMap(leaveClusterRules -> leaveClusterRules.prepareInterruption(view));
+                .filter(rules -> !rules.notice.isCertain())
+                .flatMap(rules -> rules.prepareInterruption(view));
     }
 
     /**
@@ -102,7 +87,7 @@ public final class LeaveClusterRules {
      * again.
      */
     static Optional<Decision> waitIfSpare(ClusterView view, Observation observation) {
-        Optional<TerminationNotice> notice = observation.process().lifecycle().notice();
+        Optional<TerminationNotice> notice = observation.notice();
         if (notice.isEmpty() || !isSpare(Optional.empty(), view, observation)) {
             return Optional.empty();
         }
@@ -111,13 +96,13 @@ public final class LeaveClusterRules {
     }
 
     private static Optional<LeaveClusterRules> ifNoticed(Observation observation, DecisionPolicy policy) {
-        Optional<TerminationNotice> notice = observation.process().lifecycle().notice();
+        Optional<TerminationNotice> notice = observation.notice();
         return policy.periodic()
                 .flatMap(periodic -> notice.map(it -> new LeaveClusterRules(it, observation, policy, periodic)));
     }
 
     private Decision prepareTermination(FoundClusters found) {
-        if (notice.kind() == Kind.WARM_POOL && !data.mayHoldData()) {
+        if (notice.kind() == Kind.WARM_POOL && !data().mayHoldData()) {
             Optional<Decision> launched = WarmPoolRules.completeLaunch(observation, policy);
             if (launched.isPresent()) {
                 return launched.get();
@@ -139,15 +124,15 @@ public final class LeaveClusterRules {
                     && StartWithOwnDataRules.servesElsewhere(observation).isEmpty()) {
                 return leave(own.get(), view);
             }
-            if (!data.mayBeNeededBeside(view)) {
+            if (!data().mayBeNeededBeside(view)) {
                 return allowTermination("this node is not a member of the cluster");
             }
         }
         // Only a refused connection proves that no etcd runs on this node.
-        if (isNoMember(found) && !data.mayHoldData() && observation.ownEtcd() instanceof NotServing) {
+        if (isNoMember(found) && !data().mayHoldData() && observation.ownEtcd() instanceof NotServing) {
             return allowTermination("this node has no data, and is not a member of a cluster");
         }
-        if (data.mustStartData()) {
+        if (data().mustStartData()) {
             return StartWithOwnDataRules.decide(leaves() + ", but a quorum may need its data", observation, policy);
         }
         if (found.withQuorum().isPresent()) {
@@ -189,10 +174,10 @@ public final class LeaveClusterRules {
         if (attempt.filter(it -> it.failure().isEmpty()).isPresent()) {
             return allowTermination(why + ", and its last snapshot is saved" + stay);
         }
-        if (!data.needsLastSnapshot(found)) {
+        if (!data().needsLastSnapshot(found)) {
             return allowTermination(why + ", and no snapshot of this node is needed" + stay);
         }
-        if (!LastSnapshotState.canBeSaved(observation) && data.mustStartData()) {
+        if (!LastSnapshotState.canBeSaved(observation) && data().mustStartData()) {
             return StartWithOwnDataRules.decide("its last snapshot is not saved yet", observation, policy);
         }
         boolean canBeSaved = LastSnapshotState.canBeSaved(observation) || snapshot.stopsEtcd();
@@ -261,12 +246,7 @@ public final class LeaveClusterRules {
     }
 
     private Optional<String> guardDispute(ClusterView view) {
-        return observation
-                .process()
-                .actions()
-                .promotionCheck()
-                .whyOwnVoterStays(view)
-                .filter(any -> mayBeHeld());
+        return observation.promotionCheck().whyOwnVoterStays(view).filter(any -> mayBeHeld());
     }
 
     private Optional<String> guardReboot(Member own, ClusterView view) {
@@ -416,6 +396,10 @@ public final class LeaveClusterRules {
                 .map(SuspendedProcesses::toResume)
                 .orElse(isOverdue ? TO_GET_MEMBERS.then(TO_SHUT_DOWN) : TO_GET_MEMBERS);
         return TerminateHookHeartbeatRules.waitAndExtend(waitingFor, fix, reason(why), observation);
+    }
+
+    private LeavingNodeDataRules data() {
+        return new LeavingNodeDataRules(observation, policy);
     }
 
     private boolean mayBeHeld() {

@@ -69,7 +69,7 @@ record LeavingNodeDataRules(Observation observation, DecisionPolicy policy) {
 
     boolean mustStartData() {
         return mayHoldData()
-                && !observation.process().actions().settled()
+                && !observation.isSettled()
                 && StartGate.of(observation, policy).acceptsData();
     }
 }

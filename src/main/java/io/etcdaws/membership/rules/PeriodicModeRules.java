@@ -4,7 +4,6 @@ import io.etcdaws.membership.rules.change.ChangeTurnRules;
 import io.etcdaws.membership.rules.change.DeadMemberRemovalRules;
 import io.etcdaws.membership.rules.change.DeadMemberRemovalRules.Verdict;
 import io.etcdaws.membership.rules.change.LearnerRules;
-import io.etcdaws.membership.rules.change.QuorumRules;
 import io.etcdaws.membership.rules.change.UnusablePeerUrl;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Decision.CompleteLifecycle;
@@ -19,7 +18,6 @@ import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.DecisionPolicy.Periodic;
-import io.etcdaws.model.MembershipChange.Remove;
 import io.etcdaws.model.MembershipChange.Update;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.ObservationText;
@@ -32,31 +30,22 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The rules of periodic mode for a node with a healthy member, from {@code tag-group} on in docs/rules.md. One node makes a change, see {@link ChangeTurnRules}. */
-final class PeriodicModeRules {
-    private final Member own;
-    private final ClusterView view;
-    private final Observation observation;
-    private final DecisionPolicy policy;
-    private final LearnerRules learners;
-    private final ChangeTurnRules turn;
-
-    private PeriodicModeRules(
-            Member own, ClusterView view, Observation observation, DecisionPolicy policy, Periodic periodic) {
-        this.own = own;
-        this.view = view;
-        this.observation = observation;
-        this.policy = policy;
-        this.learners = new LearnerRules(view, observation, periodic.learnerTimeout());
-        this.turn = new ChangeTurnRules(own, view, observation, periodic);
-    }
-
+record PeriodicModeRules(
+        Member own, ClusterView view, Observation observation, DecisionPolicy policy, Periodic periodic) {
     /** Returns the rules for this node, or empty unless periodic mode has settled and this node's member is healthy. */
     static Optional<PeriodicModeRules> of(
             Member own, ClusterView view, Observation observation, DecisionPolicy policy) {
-        Optional<Periodic> periodic = policy.periodic();
-        return periodic.isPresent() && observation.process().actions().settled() && view.healthy(own)
-                ? Optional.of(new PeriodicModeRules(own, view, observation, policy, periodic.get()))
-                : Optional.empty();
+        return policy.periodic()
+                .filter(any -> observation.isSettled() && view.healthy(own))
+                .map(periodic -> new PeriodicModeRules(own, view, observation, policy, periodic));
+    }
+
+    private LearnerRules learners() {
+        return new LearnerRules(view, observation);
+    }
+
+    private ChangeTurnRules turn() {
+        return new ChangeTurnRules(own, view, observation, periodic);
     }
 
     Optional<Decision> tagGroup() {
@@ -74,7 +63,7 @@ final class PeriodicModeRules {
 
     /** Tags the group with its serving cluster if it is this node's turn. Two nodes may write the same tag. */
     private Optional<Decision> writeFirstTag(ClusterTag tag, String why) {
-        return turn.hasCome(observation.history().waits().untaggedSince())
+        return turn().hasCome(observation.history().waits().untaggedSince())
                 ? Optional.of(writeTag(tag, "the cluster has quorum, and " + why))
                 : Optional.empty();
     }
@@ -83,7 +72,7 @@ final class PeriodicModeRules {
     private Optional<Decision> overwriteTag(ClusterTag tag) {
         boolean givenUp =
                 policy.givesUp(tag.cluster()) || (policy.bootstrap().overrulesTag() && !tag.replaces(view.id()));
-        boolean due = turn.leads() && givenUp && !tag.names(view.id());
+        boolean due = turn().leads() && givenUp && !tag.names(view.id());
         return due && view.voters().stream().allMatch(view::healthy)
                 ? Optional.of(writeTag(
                         tag.replacedBy(view.id()),
@@ -107,29 +96,25 @@ final class PeriodicModeRules {
     Optional<Decision> removeDeadMember() {
         return DeadMemberRemovalRules.removeFirst(
                         view.members(), view, observation, policy, Rule.REMOVE_DEAD_MEMBER, "")
-                .map(removal -> turn.take(removal.change(), removal.reason()));
+                .map(turn()::take);
     }
 
     Optional<Decision> promoteReadyLearner() {
-        return learners.promoteFirstReady().map(vote -> turn.take(vote.change(), vote.reason()));
+        return learners().promoteFirstReady().map(turn()::take);
     }
 
     Optional<Decision> removeStuckLearner() {
-        String why = " has made no progress for too long, and the group has one learner at a time";
-        return learners.stuck().stream()
-                .filter(learner -> !learner.equals(own))
-                .filter(learner -> QuorumRules.allowsForced(new Remove(learner), view))
-                .findFirst()
-                .map(learner -> turn.take(new Remove(learner), reason(Rule.REMOVE_STUCK_LEARNER, learner + why)));
+        return learners().removeFirstStuck(periodic.learnerTimeout()).map(turn()::take);
     }
 
     Optional<Decision> correctPeerUrl() {
         return UnusablePeerUrl.in(view, observation).stream()
                 .filter(it -> it.instance().expected() && it.mayChangeTo(policy.peerUrl(it.address()), view))
                 .findFirst()
-                .map(it -> turn.take(
+                .map(it -> turn().take(new Decision.ChangeMembership(
                         new Update(it.voter(), policy.peerUrl(it.address())),
-                        reason(Rule.CORRECT_PEER_URL, it.describe())));
+                        view,
+                        reason(Rule.CORRECT_PEER_URL, it.describe()))));
     }
 
     Optional<Decision> replaceRootVolume() {
@@ -182,7 +167,7 @@ final class PeriodicModeRules {
                     "run for " + ObservationText.duration(policy.membership().stableAfter())
                             + " without a failure, because the quorum would depend on its vote" + unread);
         }
-        return learners.ours().contains(member) ? Optional.of("become a voter") : Optional.empty();
+        return learners().ours().contains(member) ? Optional.of("become a voter") : Optional.empty();
     }
 
     Decision keepMembers() {

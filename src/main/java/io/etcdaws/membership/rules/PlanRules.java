@@ -46,7 +46,7 @@ public final class PlanRules {
         }
         boolean isAtRest = planned instanceof Decision.Converged
                 && seen.tag().filter(tag -> !tag.forming()).isPresent()
-                && seen.process().lifecycle().notice().isEmpty();
+                && seen.notice().isEmpty();
         return isAtRest ? List.of(Unknown.FINDINGS) : List.of(Unknown.PROGRESS, Unknown.FINDINGS);
     }
 }

@@ -236,12 +236,8 @@ public final class RebuildMemberRules {
 
     /** Returns an obstacle if the installed etcd has another version than the cluster, because the data may not say which version has written it. */
     private Optional<Problem> checkVersion(ClusterView view) {
-        String installed = observation
-                .dataDirectory()
-                .examination()
-                .trial()
-                .map(TrialStartResult::version)
-                .orElse("");
+        String installed =
+                observation.examination().trial().map(TrialStartResult::version).orElse("");
         return view.servingAmong(view.voters().stream().map(view::stateOf).toList())
                 .map(peer -> DataDamageRules.isKnown(peer.clusterVersion())
                         ? peer.clusterVersion()
@@ -265,7 +261,7 @@ public final class RebuildMemberRules {
     }
 
     private Optional<Problem> checkLimit() {
-        int rebuilds = observation.dataDirectory().examination().notes().rebuilds();
+        int rebuilds = observation.examination().notes().rebuilds();
         return rebuilds < MOST_REBUILDS
                 ? Optional.empty()
                 : Optional.of(new Problem(
@@ -295,7 +291,7 @@ public final class RebuildMemberRules {
 
     /** Returns an obstacle if the disk has no space for a second copy of the data, because the bad data stays on the disk. */
     private Optional<Problem> checkSpace(ClusterView view) {
-        Optional<FreeDiskSpace> free = observation.dataDirectory().examination().freeSpace();
+        Optional<FreeDiskSpace> free = observation.examination().freeSpace();
         if (free.isEmpty()) {
             return Optional.of(new Problem(
                     "it is unknown whether the disk has space for a second copy of the data", Fix.of(RUNBOOK)));

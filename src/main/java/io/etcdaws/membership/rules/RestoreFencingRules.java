@@ -204,12 +204,7 @@ public final class RestoreFencingRules {
         if (!restore.fenced().contains(self)) {
             return Optional.of(write(tag.withFenced(self, observation.group()), reason, observation));
         }
-        if (observation
-                .process()
-                .lifecycle()
-                .notice()
-                .filter(TerminationNotice::isCertain)
-                .isPresent()) {
+        if (observation.notice().filter(TerminationNotice::isCertain).isPresent()) {
             return Optional.empty(); // A terminating node need not wait for the restored cluster.
         }
         String restored = "cluster " + tag.cluster() + " to serve";

@@ -38,7 +38,7 @@ import java.util.stream.Stream;
  * <p>Limit: data that no run has refused yet can start while the node cannot read the group's tag. While all members are down, new nodes can join that
  * cluster. Periodic mode can stop only an etcd that uses the directory in {@code etcd.data-dir}.
  */
-public final class SecondClusterRules {
+public record SecondClusterRules(Identity own, Observation observation) {
 
     private static final String COPY = "/var/tmp/second-cluster.db";
 
@@ -48,16 +48,6 @@ public final class SecondClusterRules {
                     "to replace the group's data with this data, copy member/snap/db to " + COPY
                             + ", and restore that file",
                     EtcdAwsCommand.replaceWithFile(COPY));
-
-    private final Identity own;
-    private final Observation observation;
-    private final Optional<EtcdConfigFile> configFile;
-
-    private SecondClusterRules(Identity own, Observation observation) {
-        this.own = own;
-        this.observation = observation;
-        this.configFile = observation.files().nextStart().configFile();
-    }
 
     static StartVerdict guard(StartFacts facts, DecisionPolicy policy) {
         Identity own = facts.data().identity().orElse(null);
@@ -144,9 +134,10 @@ public final class SecondClusterRules {
                 .or(this::formedAgainstDecision)
                 .map(why -> new Condition(
                         Condition.Kind.SECOND_CLUSTER,
-                        why + configFile.map(file -> ". " + file.finding()).orElse(""),
-                        WAYS_OUT.after(
-                                configFile.map(file -> file.fix() + ". Then, ").orElse(""))))
+                        why + configFile().map(file -> ". " + file.finding()).orElse(""),
+                        WAYS_OUT.after(configFile()
+                                .map(file -> file.fix() + ". Then, ")
+                                .orElse(""))))
                 .or(this::disputedWithoutProof);
     }
 
@@ -223,7 +214,7 @@ public final class SecondClusterRules {
 
     /** Returns a finding if etcd has formed a cluster alone, against the peers file. In a new group, each node would form a cluster of its own. */
     private Optional<String> formedAgainstDecision() {
-        return configFile
+        return configFile()
                 .filter(file -> file.firstStart() && BootstrapIdCalculator.isSoleFounder(own))
                 .map(file -> "etcd on this node has formed cluster " + own.cluster()
                         + " alone, although the peers file lists other members");
@@ -236,19 +227,15 @@ public final class SecondClusterRules {
             return new Decision.StopEtcd(reason);
         }
         // After a refusal the rounds slow down, and would notice a new start later.
-        return observation.process().actions().settled()
+        return observation.isSettled()
                 ? Decision.Wait.untilSafe("an operator to decide about this node's data", found.fix(), reason)
                 : new Decision.Refuse(found.fix(), reason);
     }
 
     /** Returns whether an etcd runs with this node's data. With its own configuration file, etcd may listen where no probe finds it. */
     private boolean etcdRuns() {
-        return observation
-                        .ownEtcd()
-                        .reportedCluster()
-                        .or(() -> ClusterFinder.waitsFor(observation.ownEtcd()))
-                        .equals(Optional.of(own.cluster()))
-                || configFile.filter(file -> file.source() == Source.PROCESS).isPresent();
+        return ClusterFinder.clusterOf(observation.ownEtcd()).equals(Optional.of(own.cluster()))
+                || configFile().filter(file -> file.source() == Source.PROCESS).isPresent();
     }
 
     private Stream<PeerState.MemberWithData> others() {
@@ -260,6 +247,10 @@ public final class SecondClusterRules {
                 .flatMap(address -> observation.peers().get(address) instanceof PeerState.MemberWithData peer
                         ? Stream.of(peer)
                         : Stream.empty());
+    }
+
+    private Optional<EtcdConfigFile> configFile() {
+        return observation.files().nextStart().configFile();
     }
 
     private long othersIn(ClusterId cluster) {

@@ -13,7 +13,6 @@ import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.MembershipChange;
 import io.etcdaws.model.Observation;
 import java.util.Comparator;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -23,7 +22,7 @@ import java.util.stream.Stream;
  * forbids it, or needs more facts. The observer stops as soon as no guard needs more, so a node with its own data usually asks no peer.
  */
 public record StartGate(StartFacts facts, DecisionPolicy policy) {
-    /** The guards, in their order. The first five judge the data, so {@link Decider} also asks them before any other change. */
+    /** The guards, in their order. */
     enum Guard {
         KNOWN_FORMAT,
         DATA_HAS_LOG,
@@ -32,8 +31,12 @@ public record StartGate(StartFacts facts, DecisionPolicy policy) {
         NO_SECOND_CLUSTER,
         WHOLE_LOG,
         HARMLESS_SETTINGS,
-        NOTHING_COMES_FIRST
+        NO_ROUND_IS_DUE
     }
+
+    /** These guards judge whose data it is, so {@link Decider} also asks them before any other change. */
+    private static final List<Guard> OF_DATA =
+            List.of(Guard.KNOWN_FORMAT, Guard.DATA_HAS_LOG, Guard.NO_COPY, Guard.NOT_REPLACED, Guard.NO_SECOND_CLUSTER);
 
     public static StartGate of(Observation seen, DecisionPolicy policy) {
         return new StartGate(StartFacts.of(seen), policy);
@@ -48,12 +51,12 @@ public record StartGate(StartFacts facts, DecisionPolicy policy) {
             case NO_SECOND_CLUSTER -> SecondClusterRules.guard(facts, policy);
             case WHOLE_LOG -> ShortWalRules.guard(facts);
             case HARMLESS_SETTINGS -> HarmfulStartRules.guard(facts, policy, adds);
-            case NOTHING_COMES_FIRST -> guardEarlierRules();
+            case NO_ROUND_IS_DUE -> askForRoundIfDue();
         };
     }
 
-    /** A round may rebuild the member, or keep etcd stopped in a shutdown. If etcd already runs, no start waits for the round, which finishes the changes that are left. */
-    private StartVerdict guardEarlierRules() {
+    /** Asks for a whole round if it may have other work: changes that are left, the rebuild of a member that has failed, or a shutdown. */
+    private StartVerdict askForRoundIfDue() {
         if (facts.earlier().runs() && policy.periodic().isEmpty()) {
             return Need.PEERS_IF_POSSIBLE.unlessTried(
                     facts, "etcd already runs, so there is time to check the members");
@@ -82,6 +85,11 @@ public record StartGate(StartFacts facts, DecisionPolicy policy) {
                 .orElse(StartVerdict.allows());
     }
 
+    /** Returns the facts that the observer must collect next, or empty if the guards can answer. */
+    public Optional<Need> need() {
+        return judge() instanceof Needs needs ? Optional.of(needs.need()) : Optional.empty();
+    }
+
     /** Decides about a start with the data on this node. Returns empty if that takes a whole round. */
     public Optional<Decision> decide() {
         StartVerdict verdict = judge();
@@ -96,8 +104,7 @@ public record StartGate(StartFacts facts, DecisionPolicy policy) {
 
     /** Returns whether the data is fit for a start, at least once the other members have quorum. */
     boolean acceptsData() {
-        return EnumSet.range(Guard.KNOWN_FORMAT, Guard.NO_SECOND_CLUSTER).stream()
-                .allMatch(guard -> objectionOf(guard).isEmpty());
+        return OF_DATA.stream().allMatch(guard -> objectionOf(guard).isEmpty());
     }
 
     /** Returns the decision of a round, or a guard's objection if that decision would add this node or let its etcd start. */

@@ -68,7 +68,7 @@ public final class DataFiles {
     }
 
     /** Returns the id of the EBS volume with the write-ahead log, or empty if the machine does not tell it. */
-    public Optional<String> volume() {
+    public Optional<String> volume() throws IOException {
         return EbsVolumeFinder.of(nearestTo(log));
     }
 

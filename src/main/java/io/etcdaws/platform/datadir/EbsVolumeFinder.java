@@ -3,6 +3,7 @@ package io.etcdaws.platform.datadir;
 import io.etcdaws.platform.files.SizeLimitedReader;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Optional;
 
@@ -12,7 +13,8 @@ final class EbsVolumeFinder {
 
     private EbsVolumeFinder() {}
 
-    static Optional<String> of(Path file) {
+    /** Returns empty if the disk has no such id. A read that fails proves nothing, and is thrown. */
+    static Optional<String> of(Path file) throws IOException {
         try {
             long number = (Long) Files.getAttribute(file, "unix:dev");
             Path device =
@@ -22,7 +24,7 @@ final class EbsVolumeFinder {
                             .strip())
                     .filter(serial -> serial.matches("vol-?[0-9a-f]+"))
                     .map(serial -> serial.replaceFirst("vol-?", "vol-"));
-        } catch (IOException e) {
+        } catch (NoSuchFileException e) {
             return Optional.empty();
         }
     }

@@ -12,29 +12,15 @@ public final class SystemdQuery {
 
     private SystemdQuery() {}
 
-    /** Returns the output, which is empty if systemd does not run. Fails if systemd does not answer. */
-    public static String output(String... command) throws IOException {
-        return runs()
-                ? ChildProcess.run(new ProcessBuilder(command), LIMIT, "Check systemd")
-                        .output()
-                : "";
-    }
-
-    /** Also returns nothing if systemd does not answer. */
-    public static String outputOrEmpty(String... command) {
-        try {
-            return output(command);
-        } catch (IOException e) {
-            return "";
-        }
-    }
-
     public static boolean runs() {
         return Files.isDirectory(Path.of("/run/systemd/system"));
     }
 
-    /** Returns the output, or empty unless the command has succeeded within the limit. */
+    /** Returns the output, or empty unless systemd runs, and the command has succeeded within the limit. */
     public static Optional<String> answer(Duration limit, String... command) {
+        if (!runs()) {
+            return Optional.empty();
+        }
         try {
             return Optional.of(ChildProcess.run(new ProcessBuilder(command), limit, "Check systemd"))
                     .filter(ended -> ended.exitCode() == 0)

@@ -6,6 +6,7 @@ import io.etcdaws.it.EtcdGateway;
 import io.etcdaws.it.LabGroup;
 import io.etcdaws.it.LabNode;
 import io.etcdaws.it.WholeProgramTest;
+import io.etcdaws.platform.ExitCode;
 import io.etcdaws.sandbox.aws.EmulatedOutage;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -95,6 +96,21 @@ class OnceAloneIT extends WholeProgramTest {
 
         assertEquals("learner " + sick.id(), roleOf(sick, next));
         assertEquals(next.id(), roleOf(next, next));
+    }
+
+    @Test
+    void aNodeThatNeedsThePlaceOfASickLearnerTakesItAfterAWhile() {
+        LabGroup group = serving(3);
+        LabNode sick = join(group);
+        sick.killEtcd();
+        LabNode next = group.launch().knowingItsData();
+
+        assertEnds(ExitCode.TIMED_OUT.code(), "to become a voter", next.run("--once", "--timeout", "6s"));
+        next.with("ETCD_AWS_MEMBERSHIP_REMOVE_AFTER", "1s").decideAndStartEtcd();
+
+        awaitServing(next);
+        assertEquals("no member", roleOf(sick, group.node(0)));
+        assertEquals("learner " + next.id(), roleOf(next, group.node(0)));
     }
 
     @Test

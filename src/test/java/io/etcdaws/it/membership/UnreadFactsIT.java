@@ -167,6 +167,20 @@ class UnreadFactsIT extends WholeProgramTest {
     }
 
     @Test
+    void aVolumeIdThatCannotBeReadIsNotForgotten() {
+        LabGroup group = formedOnVolumes(3);
+        LabNode node = group.node(0);
+        String unreadable = "cd /sys/dev/block/disk/device; rm serial; mkdir serial; cd \"$OLDPWD\"";
+        node.killEtcd();
+        start(on("vol0a", node).after(unreadable), node);
+        write(1, node);
+        group.nodes().forEach(LabNode::killEtcd);
+
+        assertEnds(REFUSED, "no longer on volume vol-0a", on("vol0b", node).run("--once --timeout 8s"));
+        on("vol0a", node).after(NO_AWS).run("--once").succeeded();
+    }
+
+    @Test
     void theAdvisedCommandAcceptsVolumesThatWereAllPutBack() {
         LabGroup group = formedOnVolumes(3);
         write(1, group.node(0));

@@ -7,13 +7,12 @@ import io.etcdaws.Calls.Call;
 import io.etcdaws.HandClock;
 import io.etcdaws.OneThread;
 import io.etcdaws.Samples;
+import io.etcdaws.membership.observe.GroupScanner.CallFailed;
 import io.etcdaws.membership.observe.GroupScanner.Depth;
 import io.etcdaws.membership.observe.GroupScanner.LookUp;
-import io.etcdaws.membership.observe.GroupScanner.LookUpFailed;
 import io.etcdaws.membership.observe.GroupScanner.LookUpReply;
 import io.etcdaws.membership.observe.GroupScanner.LookedUp;
 import io.etcdaws.membership.observe.GroupScanner.Scan;
-import io.etcdaws.membership.observe.GroupScanner.ScanFailed;
 import io.etcdaws.membership.observe.GroupScanner.ScanReply;
 import io.etcdaws.membership.observe.GroupScanner.Scanned;
 import io.etcdaws.model.ScalingGroup;
@@ -105,7 +104,7 @@ class GroupScannerTest {
 
     private void fails(AwsCallException failure) {
         scans.next().answer().completeExceptionally(failure);
-        asker.expectMessage(new ScanFailed(failure));
+        asker.expectMessage(new CallFailed(failure));
     }
 
     private void lookUp(InstanceId id) {
@@ -129,7 +128,7 @@ class GroupScannerTest {
     void aGlanceIsNotRetriedAndNeverStandsInForAScan() {
         scan(Depth.BRIEF);
         glances.next().answer().completeExceptionally(failure(Kind.UNREACHABLE));
-        asker.expectMessageClass(ScanFailed.class);
+        asker.expectMessageClass(CallFailed.class);
 
         scan(Depth.BRIEF);
         glances.next().answer().complete(GROUP);
@@ -231,8 +230,8 @@ class GroupScannerTest {
         fails(failure);
         scanAt(4, Depth.FULL);
         scan(Depth.LIGHT);
-        asker.expectMessage(new ScanFailed(failure));
-        asker.expectMessage(new ScanFailed(failure));
+        asker.expectMessage(new CallFailed(failure));
+        asker.expectMessage(new CallFailed(failure));
         scans.expectNone();
         scanAt(5, Depth.FULL);
         scans.next();
@@ -359,6 +358,6 @@ class GroupScannerTest {
         AwsCallException failure = failure(Kind.DENIED);
         lookUp(ONE);
         lookUps.next().answer().completeExceptionally(failure);
-        lookUpAsker.expectMessage(new LookUpFailed(failure));
+        lookUpAsker.expectMessage(new CallFailed(failure));
     }
 }

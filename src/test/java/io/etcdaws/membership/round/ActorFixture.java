@@ -5,12 +5,20 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.OneThread;
 import io.etcdaws.platform.ExitCode;
+import io.etcdaws.platform.config.ReconcileSettings.Mode;
+import java.util.Optional;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
+import org.apache.pekko.actor.typed.ActorRef;
 
 /** Tests one actor of a run. The test plays the actor that has asked. */
 abstract class ActorFixture extends ReconcilerFixture {
     final RunProgress progress = new RunProgress();
     final TestProbe<ActionOutcome> outcome = OneThread.KIT.createTestProbe();
+
+    ActorRef<RoundObserver.Command> observer(Mode mode) {
+        var nobody = new RoundObserver.Subscribers(notice -> {}, group -> {});
+        return spawn(RoundObserver.create(ports(mode), aws.ref(), progress, nobody, Optional.empty()));
+    }
 
     void expectOutcome(ActionOutcome.Ending ending) {
         assertEquals(

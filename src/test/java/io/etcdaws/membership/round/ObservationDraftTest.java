@@ -15,7 +15,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.Samples;
 import io.etcdaws.membership.round.ObservationDraft.LookUps;
-import io.etcdaws.membership.round.history.GroupObservationHistory;
 import io.etcdaws.membership.rules.Lines;
 import io.etcdaws.model.DecisionPolicy.Role;
 import io.etcdaws.model.EarlierBackup;
@@ -53,14 +52,8 @@ class ObservationDraftTest {
 
     private static ObservationDraft draft(
             Role role, GroupObservationHistory history, MonotonicTime at, Map<HostAddress, PeerState> peers) {
-        return new ObservationDraft(
-                SELF,
-                Samples.policy(role, true),
-                history.withScan(GROUP, at),
-                GROUP,
-                peers,
-                Map.of(),
-                Optional.empty());
+        return ObservationDraft.of(SELF, Samples.policy(role, true), history.withScan(GROUP, at), GROUP)
+                .probed(Map.of(), peers);
     }
 
     private static ObservationDraft draft(Role role, int peer, PeerState state) {
@@ -147,7 +140,7 @@ class ObservationDraftTest {
         ObservationDraft.Finished finished =
                 round.finish(now, new FakeFiles().inspect(), EarlierBackup.UNREAD, Optional.empty());
         Observation seen = Findings.inFirstRound(finished.findings());
-        history = finished.history().after(seen);
+        history = finished.history().with(finished.history().placements().after(seen));
         return seen;
     }
 

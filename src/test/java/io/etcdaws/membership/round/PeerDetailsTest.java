@@ -6,13 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import io.etcdaws.OneThread;
 import io.etcdaws.Samples;
 import io.etcdaws.membership.observe.GroupScanner;
-import io.etcdaws.membership.round.history.GroupObservationHistory;
 import io.etcdaws.membership.rules.LastHealthyPeers;
 import io.etcdaws.membership.rules.Scene;
 import io.etcdaws.model.MemberRecord;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerDetails;
-import io.etcdaws.model.StoppedEtcdExamination;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.platform.config.ReconcileSettings.Mode;
 import java.io.IOException;
@@ -36,7 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class PeerDetailsTest extends ActorFixture {
     private static final String LEARNER_HERE = "a learner; b leader; c voter";
 
-    private final TestProbe<ClusterObserver.Reply> replies = OneThread.KIT.createTestProbe();
+    private final TestProbe<RoundObserver.Reply> replies = OneThread.KIT.createTestProbe();
     private GroupObservationHistory history = GroupObservationHistory.blank();
 
     private void request(String nodes) {
@@ -45,16 +43,17 @@ class PeerDetailsTest extends ActorFixture {
                 .forEach(number ->
                         etcd.answer(number, Objects.requireNonNull(world.peers().get(Samples.address(number)))));
         etcd.askedForDetails.clear();
-        spawn(ClusterObserver.create(ports(Mode.PERIODIC), aws.ref(), progress))
-                .tell(new ClusterObserver.Observe(
-                        Samples.SELF,
+        observer(Mode.PERIODIC)
+                .tell(new RoundObserver.Observe(
                         history,
-                        StoppedEtcdExamination.NONE,
+                        Optional.empty(),
                         GroupScanner.Depth.FULL,
-                        Optional.of(world.group()),
+                        false,
                         LastHealthyPeers.NONE,
                         Set.of(),
                         replies.ref()));
+        identified();
+        scanned(world.group());
     }
 
     /** Holds the records after a round. */
@@ -80,7 +79,7 @@ class PeerDetailsTest extends ActorFixture {
     }
 
     private Records observed() {
-        ClusterObserver.Found found = replies.expectMessageClass(ClusterObserver.Found.class);
+        RoundObserver.Found found = replies.expectMessageClass(RoundObserver.Found.class);
         history = found.history();
         return new Records(history.members());
     }

@@ -298,7 +298,7 @@ abstract class ReconcilerFixture {
     void scanFails(Kind kind) {
         aws.expectMessageClass(Scan.class)
                 .replyTo()
-                .tell(new GroupScanner.ScanFailed(AwsFailures.of(kind, "it is " + kind)));
+                .tell(new GroupScanner.CallFailed(AwsFailures.of(kind, "it is " + kind)));
     }
 
     /** This node's member has run, and its data cannot be seen: the file is written. */

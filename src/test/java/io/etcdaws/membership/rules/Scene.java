@@ -432,7 +432,7 @@ public final class Scene {
                 records,
                 clusterSeen,
                 pause,
-                new PeriodicWaits(lost, due, untaggedSince));
+                new PeriodicWaits(Set.of(), lost, due, untaggedSince));
     }
 
     private ReconcilerProcessFacts process(ScalingGroup group) {

@@ -348,8 +348,8 @@ record DiskPort(Simulation world, Program program) implements PeersFile, LocalFi
         if (data(machine).isEmpty()) {
             machine.notedEntry = Map.of();
         }
-        if (data(machine).isEmpty() || stopped().isPresent()) {
-            machine.notedVolume = has(LocalReadFault.VOLUME_ID_FAILS) ? 0 : machine.volume;
+        if ((data(machine).isEmpty() || stopped().isPresent()) && !has(LocalReadFault.VOLUME_ID_FAILS)) {
+            machine.notedVolume = machine.volume;
         }
         if (machine.etcd == null && machine.startedWith != machine.data) {
             machine.startedWith = machine.data;

@@ -66,6 +66,10 @@ public record ReconcilerPorts(
         return clock.now();
     }
 
+    public EtcdEndpoint endpointOf(HostAddress host) {
+        return sources.endpoints().apply(host);
+    }
+
     /** Runs work that blocks on the disk, on another thread. */
     public <T> CompletionStage<T> onDisk(Callable<T> work) {
         CompletableFuture<T> done = new CompletableFuture<>();

@@ -110,11 +110,10 @@ public record LocalEtcdAdvice(Observation seen, LocalEtcdEvidence evidence) {
         if (lastEnded(End.Kind.KILLED, 2)) {
             return Optional.of(lackOfMemory("etcd on this node was killed, probably for lack of memory"));
         }
-        return seen.dataDirectory()
-                .examination()
+        return seen.examination()
                 .trial()
                 .filter(TrialStartResult.KILLED::equals)
-                .filter(any -> seen.dataDirectory().examination().etcdError().isEmpty())
+                .filter(any -> seen.examination().etcdError().isEmpty())
                 .map(
                         any -> lackOfMemory(
                                 "etcd on this node does not start, and a scratch etcd with a copy of its data was killed, probably for lack of memory"));

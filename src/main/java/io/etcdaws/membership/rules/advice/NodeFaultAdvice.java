@@ -212,7 +212,7 @@ public enum NodeFaultAdvice {
 
     private static NodeFaultAdvice of(InstanceState instance, PeerState etcd, Observation seen) {
         if (etcd instanceof PeerState.MemberWithData || etcd instanceof PeerState.Forming) {
-            Optional<ClusterId> its = etcd.reportedCluster().or(() -> ClusterFinder.waitsFor(etcd));
+            Optional<ClusterId> its = ClusterFinder.clusterOf(etcd);
             if (seen.clusters()
                     .serving()
                     .filter(id -> !its.equals(Optional.of(id)))

@@ -4,11 +4,11 @@ import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Decision.ChangeMembership;
 import io.etcdaws.membership.rules.decision.Decision.Wait;
 import io.etcdaws.membership.rules.decision.Decision.WaitForOtherNode;
-import io.etcdaws.membership.rules.decision.DecisionReason;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.DecisionPolicy.Periodic;
 import io.etcdaws.model.MembershipChange;
 import io.etcdaws.model.Observation;
+import io.etcdaws.model.PeriodicWaits;
 import io.etcdaws.model.PeriodicWaits.Overdue;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceSighting;
@@ -27,15 +27,35 @@ import java.util.Optional;
  * once. Nodes outside the group have no turn.
  */
 public record ChangeTurnRules(Member own, ClusterView view, Observation observation, Periodic periodic) {
-    public Decision take(MembershipChange change, DecisionReason reason) {
+    public Decision take(ChangeMembership due) {
+        MembershipChange change = due.change();
         if (isOwn(change)) {
-            return new ChangeMembership(change, view, reason);
+            return due;
         }
         return order().stream()
                 .filter(member -> !member.equals(own))
                 .findFirst()
-                .<Decision>map(other -> new WaitForOtherNode(change, other, reason))
-                .orElseGet(() -> Wait.forOthers("another node to " + change, reason));
+                .<Decision>map(other -> new WaitForOtherNode(change, other, due.reason()))
+                .orElseGet(() -> Wait.forOthers("another node to " + change, due.reason()));
+    }
+
+    /** Notes since when a change of another node, or only the tag, has been due. The comparison before a vote does not cost this node its turn. */
+    public static PeriodicWaits after(PeriodicWaits waits, Decision decision, MonotonicTime now) {
+        Decision due = decision instanceof Decision.CompareFirst compare ? compare.vote() : decision;
+        Optional<Overdue> overdue = Optional.empty();
+        if (due instanceof ChangeMembership own && own.change().givesVote()) {
+            overdue = waits.overdue().filter(it -> it.change().equals(own.change()));
+        } else if (due instanceof WaitForOtherNode left) {
+            overdue = waits.overdue()
+                    .filter(it -> it.change().equals(left.change()))
+                    .or(() -> Optional.of(new Overdue(left.change(), now)));
+        }
+        Optional<MonotonicTime> untaggedSince = switch (decision.reason().rule()) {
+            case NO_CHANGE_NEEDED -> waits.untaggedSince().or(() -> Optional.of(now));
+            case TAG_GROUP -> waits.untaggedSince();
+            default -> Optional.empty();
+        };
+        return new PeriodicWaits(waits.confirmed(), waits.lost(), overdue, untaggedSince);
     }
 
     public boolean leads() {

@@ -5,9 +5,12 @@ import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.model.ClusterFinder;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.MemberRecord;
+import io.etcdaws.model.MembershipChange;
 import io.etcdaws.model.MembershipChange.Promote;
+import io.etcdaws.model.MembershipChange.Remove;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.ObservationText;
+import io.etcdaws.model.OwnMemberFinder;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceState;
 import io.etcdaws.model.aws.LifecycleTransition;
@@ -18,9 +21,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /** Finds learners to promote or remove. */
-public record LearnerRules(ClusterView view, Observation observation, Duration timeout) {
+public record LearnerRules(ClusterView view, Observation observation) {
     /** etcd reports its connections within ten seconds. */
     private static final Duration UNTIL_REPORTED = Duration.ofSeconds(30);
 
@@ -40,11 +44,7 @@ public record LearnerRules(ClusterView view, Observation observation, Duration t
         return ours().stream()
                 .filter(learner -> observation.expects(learner) && isFitToVote(learner))
                 .findFirst()
-                .map(learner -> new ChangeMembership(
-                        new Promote(learner),
-                        view,
-                        Rule.PROMOTE_LEARNER.because(
-                                learner + " is up to date with the leader", ObservationText.members(view))));
+                .map(it -> change(new Promote(it), Rule.PROMOTE_LEARNER, it + " is up to date with the leader"));
     }
 
     private boolean keepsQuorum(Member learner) {
@@ -91,8 +91,7 @@ public record LearnerRules(ClusterView view, Observation observation, Duration t
 
     /** Returns whether a learner's data may be a copy of wrong data, and the quorum can do without the learner's vote. */
     public static boolean isDisputed(Member learner, ClusterView view, Observation observation) {
-        Set<MemberId> disputed =
-                observation.process().actions().promotionCheck().disputedIn(view);
+        Set<MemberId> disputed = observation.promotionCheck().disputedIn(view);
         return disputed.contains(learner.id())
                 && (!observation.isQuorumLeaving(view) || isQuorumHeld(disputed, view, observation));
     }
@@ -118,31 +117,45 @@ public record LearnerRules(ClusterView view, Observation observation, Duration t
                                 .isPresent());
     }
 
-    public List<Member> stuck() {
-        return ours().stream().filter(this::isStuck).toList();
+    /** Returns the removal of another node's learner that has made no progress for this long. */
+    public Optional<ChangeMembership> removeFirstStuck(Duration timeout) {
+        return removeFirst(
+                it -> isStuck(it, timeout),
+                " has made no progress for too long, and the group has one learner at a time");
     }
 
-    private boolean isStuck(Member learner) {
+    /** Returns the removal of a learner whose instance has been outside the group for this long. */
+    public Optional<ChangeMembership> removeFirstOutside(Duration time) {
+        return removeFirst(
+                learner -> observation.sightingOf(learner).stream()
+                        .anyMatch(it -> it.instance().isPresent() && !it.inGroup() && it.hasLasted(time)),
+                " is outside the group, and etcd accepts no further learner");
+    }
+
+    private Optional<ChangeMembership> removeFirst(Predicate<Member> test, String why) {
+        return ours().stream()
+                .filter(it ->
+                        test.test(it) && !OwnMemberFinder.in(view, observation).equals(Optional.of(it)))
+                .filter(it -> QuorumRules.allowsForced(new Remove(it), view))
+                .findFirst()
+                .map(it -> change(new Remove(it), Rule.REMOVE_STUCK_LEARNER, it + why));
+    }
+
+    private ChangeMembership change(MembershipChange change, Rule rule, String why) {
+        return new ChangeMembership(change, view, rule.because(why, ObservationText.members(view)));
+    }
+
+    private boolean isStuck(Member learner, Duration timeout) {
+        Duration limit = receivesSnapshot(learner, view) ? timeout.multipliedBy(LONGER_WHILE_IT_RUNS) : timeout;
         MemberRecord record = observation.recordOf(learner);
         return (record.mayBeGivenUp() || receivesSnapshot(learner, view))
                 && !view.hasCaughtUp(learner)
-                && record.progress().stream().anyMatch(it -> observation.hasPassed(timeoutOf(learner), it.since()));
-    }
-
-    private Duration timeoutOf(Member learner) {
-        return receivesSnapshot(learner, view) ? timeout.multipliedBy(LONGER_WHILE_IT_RUNS) : timeout;
+                && record.progress().stream().anyMatch(it -> observation.hasPassed(limit, it.since()));
     }
 
     /** Before a learner's first snapshot is complete, its cluster seems to be forming. */
     static boolean receivesSnapshot(Member learner, ClusterView view) {
         return ClusterFinder.waitsFor(view.stateOf(learner)).equals(Optional.of(view.id()));
-    }
-
-    public List<Member> outside(Duration removeAfter) {
-        return ours().stream()
-                .filter(learner -> observation.sightingOf(learner).stream()
-                        .anyMatch(it -> it.instance().isPresent() && !it.inGroup() && it.hasLasted(removeAfter)))
-                .toList();
     }
 
     public List<Member> ours() {

@@ -10,7 +10,6 @@ import io.etcdaws.model.Observation;
 import io.etcdaws.model.OwnMemberFinder;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.etcd.Member;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
@@ -40,7 +39,7 @@ public record LeftoverChangeRules(ClusterView view, Observation observation, Dec
         return DeadMemberRemovalRules.removeFirst(gone, view, observation, policy, Rule.REMOVE_DEAD_MEMBER, "")
                 .map(Decision.class::cast)
                 .or(() -> waitForProof(gone))
-                .or(new LearnerRules(view, observation, Duration.ZERO)::promoteFirstReady);
+                .or(new LearnerRules(view, observation)::promoteFirstReady);
     }
 
     /** EC2 forgets a terminated instance after an hour. The proof then takes some seconds, which no start of etcd waits for. */

@@ -80,9 +80,7 @@ public record ComparisonSchedule(Duration round, Duration perGigabyte, Monotonic
         Set<MemberId> voters = ComparisonFindings.ids(view.voters());
         boolean changed = !voters.containsAll(served) || !served.containsAll(ComparisonFindings.ids(serving(view)));
         // A member that may leave only after a verdict must not wait a whole interval for that.
-        boolean awaited =
-                seen.process().actions().promotionCheck().whyOwnVoterStays(view).isPresent()
-                        && findings.differences() == 0;
+        boolean awaited = seen.promotionCheck().whyOwnVoterStays(view).isPresent() && findings.differences() == 0;
         Duration pause =
                 changed || awaited || findings.needsConfirmation() ? round.dividedBy(2) : interval(view, alarm);
         return !seen.now().isBefore(last.plus(pause));

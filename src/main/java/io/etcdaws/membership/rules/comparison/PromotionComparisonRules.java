@@ -49,7 +49,7 @@ public final class PromotionComparisonRules {
      * can dispute its data.
      */
     private static boolean needsComparison(Decision.ChangeMembership decision, Observation seen) {
-        PromotionCheckResult last = seen.process().actions().promotionCheck();
+        PromotionCheckResult last = seen.promotionCheck();
         ClusterView view = decision.basis();
         boolean leaves = decision.reason().rule().isLeaving()
                 && decision.change() instanceof MembershipChange.Remove remove
@@ -70,7 +70,7 @@ public final class PromotionComparisonRules {
 
     /** Returns the cluster if it is time to check whether its dispute has ended, or else empty. */
     public static Optional<ClusterView> toCompareAgain(Observation seen) {
-        PromotionCheckResult last = seen.process().actions().promotionCheck();
+        PromotionCheckResult last = seen.promotionCheck();
         return (last.disputed().isEmpty() && last.undecided().isEmpty())
                         || seen.now().isBefore(last.repeatAt())
                 ? Optional.empty()
@@ -93,8 +93,7 @@ public final class PromotionComparisonRules {
             Observation began,
             OwnDataAgreement agreement,
             MonotonicTime ended) {
-        Set<MemberId> disputed =
-                new HashSet<>(began.process().actions().promotionCheck().disputedIn(view));
+        Set<MemberId> disputed = new HashSet<>(began.promotionCheck().disputedIn(view));
         if (comparison.showsDifference()) {
             disputed.addAll(ComparisonFindings.ids(view.members()));
         }
@@ -129,9 +128,7 @@ public final class PromotionComparisonRules {
         if (agreement.disputed() && agreement.of().equals(Optional.of(identity))) {
             return Optional.of("other members have contradicted the data of " + own);
         }
-        return began.process()
-                .actions()
-                .promotionCheck()
+        return began.promotionCheck()
                 .whyOwnVoterStays(view)
                 .filter(any -> comparison.majority().isEmpty());
     }

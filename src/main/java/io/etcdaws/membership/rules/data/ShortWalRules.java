@@ -49,7 +49,6 @@ public final class ShortWalRules {
     /** The only member may move to another volume: no other member has a later write that its vote could take back. */
     private static boolean mayStart(Flaw flaw, Observation observation) {
         boolean onlyMoved = observation
-                .dataDirectory()
                 .examination()
                 .rolledBackFrom()
                 .flatMap(StoppedMemberData.Noted::doubt)
@@ -84,7 +83,6 @@ public final class ShortWalRules {
         Fix restore = MissingQuorumAdvice.toReplaceBadData(
                 observation, "accept that the last writes may be lost, and run on this node");
         return observation
-                .dataDirectory()
                 .examination()
                 .rolledBackFrom()
                 .map(noted -> restore.then(howToAcceptRollback(observation), ExternalCommand.delete(noted.file())))

@@ -56,7 +56,7 @@ public final class UnknownTagFormatRules {
 
     /** Returns whether this node restarts as a member of its serving cluster. It then needs nothing in the tag, and the quorum may need it soon. */
     private static boolean restartsAsMember(FoundClusters found, Observation observation) {
-        return !observation.process().actions().settled()
+        return !observation.isSettled()
                 && !observation.dataDirectory().isEmpty()
                 && found.withQuorum()
                         .flatMap(view -> OwnMemberFinder.in(view, observation))

@@ -13,11 +13,7 @@ import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.tag.FoundersTag;
 import java.util.Optional;
 
-/**
- * What this node does next, as plain data with its reason.
- *
- * <p>Code that treats the decisions differently uses a {@link Visitor}, so that it does not compile if a decision is forgotten.
- */
+/** What this node does next, as plain data with its reason. {@code DecisionExecutor} carries it out, and {@code DecisionJson} shows it. */
 public sealed interface Decision {
     /** Returns the rule that decided, and why. */
     DecisionReason reason();
@@ -40,8 +36,6 @@ public sealed interface Decision {
         return new Problem(reason().why(), fix());
     }
 
-    <R> R accept(Visitor<R> visitor);
-
     /** Whether a decision changes something now. */
     enum Progress {
         ACTS,
@@ -50,35 +44,12 @@ public sealed interface Decision {
         NOTHING_TO_DO
     }
 
-    /** A method for each decision. */
-    interface Visitor<R> {
-        R on(WritePeersFile write);
-
-        R on(KeepPeersFile keep);
-
-        R on(SetAside aside);
-
-        R on(StopEtcd stop);
-
-        R on(ChangeMembership change);
-
-        R on(CompareFirst compare);
-
-        R on(Converged converged);
-
-        R on(TransferLeadership move);
-
-        R on(WriteTag tag);
-
-        R on(CompleteLifecycle complete);
-
-        R on(HoldLifecycle hold);
-
-        R on(WaitForOtherNode left);
-
-        R on(Wait wait);
-
-        R on(Refuse refuse);
+    /** A decision that changes nothing in this round. */
+    sealed interface Waiting extends Decision {
+        @Override
+        default Progress progress() {
+            return Progress.WAITS;
+        }
     }
 
     /** What ends a wait. */
@@ -98,11 +69,6 @@ public sealed interface Decision {
             return "write the peers file with "
                     + ObservationText.count(content.entries().size(), "member");
         }
-
-        @Override
-        public <R> R accept(Visitor<R> visitor) {
-            return visitor.on(this);
-        }
     }
 
     /** Leave the peers file as it is. etcd can start. */
@@ -110,11 +76,6 @@ public sealed interface Decision {
         @Override
         public String summary() {
             return "keep the peers file";
-        }
-
-        @Override
-        public <R> R accept(Visitor<R> visitor) {
-            return visitor.on(this);
         }
     }
 
@@ -124,11 +85,6 @@ public sealed interface Decision {
         public String summary() {
             return "set the old data on this node aside";
         }
-
-        @Override
-        public <R> R accept(Visitor<R> visitor) {
-            return visitor.on(this);
-        }
     }
 
     /** Stop the etcd that runs here with data that it must not use. Its next start decides about the data. */
@@ -136,11 +92,6 @@ public sealed interface Decision {
         @Override
         public String summary() {
             return "stop the etcd on this node";
-        }
-
-        @Override
-        public <R> R accept(Visitor<R> visitor) {
-            return visitor.on(this);
         }
     }
 
@@ -150,11 +101,6 @@ public sealed interface Decision {
         public String summary() {
             return change.toString();
         }
-
-        @Override
-        public <R> R accept(Visitor<R> visitor) {
-            return visitor.on(this);
-        }
     }
 
     /**
@@ -162,7 +108,7 @@ public sealed interface Decision {
      *
      * @param possible whether enough voters have answered. If not, this round only waits
      */
-    record CompareFirst(ChangeMembership vote, boolean possible) implements Decision {
+    record CompareFirst(ChangeMembership vote, boolean possible) implements Waiting {
 
         public static final String WAITING_FOR = "a comparison of the members' data";
 
@@ -178,16 +124,6 @@ public sealed interface Decision {
                             + (vote.change().givesVote() ? "a new vote" : "this node leaves")
                     : "wait until enough voters answer for " + WAITING_FOR;
         }
-
-        @Override
-        public Progress progress() {
-            return Progress.WAITS;
-        }
-
-        @Override
-        public <R> R accept(Visitor<R> visitor) {
-            return visitor.on(this);
-        }
     }
 
     /** Nothing needs to change. The peers file should have this content for the next start of etcd. */
@@ -201,11 +137,6 @@ public sealed interface Decision {
         public Progress progress() {
             return Progress.NOTHING_TO_DO;
         }
-
-        @Override
-        public <R> R accept(Visitor<R> visitor) {
-            return visitor.on(this);
-        }
     }
 
     /** Transfer the leadership from this node's member to another voter. */
@@ -213,11 +144,6 @@ public sealed interface Decision {
         @Override
         public String summary() {
             return "transfer the leadership to " + to;
-        }
-
-        @Override
-        public <R> R accept(Visitor<R> visitor) {
-            return visitor.on(this);
         }
     }
 
@@ -242,11 +168,6 @@ public sealed interface Decision {
                     ? "tag the group with cluster " + tag
                     : "set the group's tag to \"" + tag + "\"";
         }
-
-        @Override
-        public <R> R accept(Visitor<R> visitor) {
-            return visitor.on(this);
-        }
     }
 
     /** Complete the lifecycle action that holds this instance. */
@@ -266,16 +187,11 @@ public sealed interface Decision {
                 default -> "terminate this instance";
             };
         }
-
-        @Override
-        public <R> R accept(Visitor<R> visitor) {
-            return visitor.on(this);
-        }
     }
 
     /** Extend the lifecycle action that holds this instance. */
     record HoldLifecycle(LifecycleTransition transition, String waitingFor, Fix fix, DecisionReason reason)
-            implements Decision {
+            implements Waiting {
         @Override
         public String summary() {
             return switch (transition) {
@@ -283,38 +199,18 @@ public sealed interface Decision {
                 case TERMINATING -> "extend the terminate hook and wait for " + waitingFor;
             };
         }
-
-        @Override
-        public Progress progress() {
-            return Progress.WAITS;
-        }
-
-        @Override
-        public <R> R accept(Visitor<R> visitor) {
-            return visitor.on(this);
-        }
     }
 
     /** The membership must change, and it is the turn of the node of member {@code to}. */
-    record WaitForOtherNode(MembershipChange change, Member to, DecisionReason reason) implements Decision {
+    record WaitForOtherNode(MembershipChange change, Member to, DecisionReason reason) implements Waiting {
         @Override
         public String summary() {
             return "wait for " + to + " to " + change;
         }
-
-        @Override
-        public Progress progress() {
-            return Progress.WAITS;
-        }
-
-        @Override
-        public <R> R accept(Visitor<R> visitor) {
-            return visitor.on(this);
-        }
     }
 
     /** Nothing can be done until {@code waitingFor} has happened; observe again. */
-    record Wait(String waitingFor, Until until, Fix fix, DecisionReason reason) implements Decision {
+    record Wait(String waitingFor, Until until, Fix fix, DecisionReason reason) implements Waiting {
         /** Returns a wait that an operator may have to end, with a fix that has no command. */
         public static Wait untilSafe(String waitingFor, String fix, DecisionReason reason) {
             return untilSafe(waitingFor, Fix.of(fix), reason);
@@ -341,16 +237,6 @@ public sealed interface Decision {
         public String summary() {
             return "wait for " + waitingFor;
         }
-
-        @Override
-        public Progress progress() {
-            return Progress.WAITS;
-        }
-
-        @Override
-        public <R> R accept(Visitor<R> visitor) {
-            return visitor.on(this);
-        }
     }
 
     /** To continue would risk data or quorum, and waiting does not help. */
@@ -368,11 +254,6 @@ public sealed interface Decision {
         @Override
         public Progress progress() {
             return Progress.REFUSES;
-        }
-
-        @Override
-        public <R> R accept(Visitor<R> visitor) {
-            return visitor.on(this);
         }
     }
 }

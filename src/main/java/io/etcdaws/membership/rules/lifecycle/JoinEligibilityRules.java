@@ -32,8 +32,7 @@ public final class JoinEligibilityRules {
                     "group " + group + " to list this instance",
                     Rule.IDENTIFY_NODE.because("AWS does not list " + id + " in its group")));
         }
-        Optional<TerminationNotice> notice =
-                observation.process().lifecycle().notice().filter(TerminationNotice::isCertain);
+        Optional<TerminationNotice> notice = observation.notice().filter(TerminationNotice::isCertain);
         String inPool = "this instance is in the warm pool of group " + group;
         if (notice.isPresent()) {
             String heard = notice.get().evidence();

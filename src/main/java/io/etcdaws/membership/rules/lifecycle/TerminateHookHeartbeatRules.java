@@ -66,9 +66,7 @@ public final class TerminateHookHeartbeatRules {
      * notice.
      */
     public static boolean isAwaited(Observation seen) {
-        boolean byGroup = seen.process()
-                .lifecycle()
-                .notice()
+        boolean byGroup = seen.notice()
                 .filter(notice -> notice.isCertain() && notice.kind() != TerminationNotice.Kind.INTERRUPTED)
                 .isPresent();
         LifecycleHookState hooks = seen.hooks();
@@ -80,9 +78,7 @@ public final class TerminateHookHeartbeatRules {
      * outdated, because the instance may have just left the pool.
      */
     public static boolean canWait(Observation seen) {
-        return seen.process()
-                .lifecycle()
-                .notice()
+        return seen.notice()
                 .filter(notice -> switch (notice.kind()) {
                     case INTERRUPTED -> false;
                     case AT_RISK -> true;

@@ -1,5 +1,7 @@
 package io.etcdaws.membership.rules.settings;
 
+import static io.etcdaws.membership.rules.settings.EtcdSettingsRules.forcesNewCluster;
+
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.membership.rules.start.StartFacts;
@@ -24,7 +26,6 @@ import io.etcdaws.model.etcd.StartNote;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
@@ -46,7 +47,7 @@ public final class ForcedStartRules {
 
     static StartVerdict guard(StartFacts facts) {
         NextEtcdStart start = facts.nextStart();
-        if (optionIn(start).isEmpty()) {
+        if (forcesNewCluster(start).isEmpty()) {
             return awaitReading(facts);
         }
         boolean runsHere =
@@ -119,7 +120,7 @@ public final class ForcedStartRules {
         String confirm =
                 "only if they are lost for good, and you give up those writes, keep the option and confirm that on this node";
         return noteAbout(start, data)
-                .flatMap(note -> optionIn(start)
+                .flatMap(note -> forcesNewCluster(start)
                         .map(option -> HarmfulStartRules.refusal(
                                 option.problem().and(why).then(Fix.of(confirm, ExternalCommand.delete(note.file()))))));
     }
@@ -133,7 +134,7 @@ public final class ForcedStartRules {
                         .collect(Collectors.joining(", "));
         String toReplace =
                 "if they can never have a quorum again, and this member must replace them, stop etcd on them first";
-        return optionIn(start)
+        return forcesNewCluster(start)
                 .filter(option -> !running.isEmpty())
                 .map(option -> HarmfulStartRules.refusal(option.problem()
                         .and("Other members of cluster " + cluster + " run at " + running)
@@ -142,37 +143,36 @@ public final class ForcedStartRules {
 
     /** Returns the cluster that the note must name from now on, or empty if the note needs no change. */
     public static Optional<ClusterId> toNote(StartFacts facts) {
-        return optionIn(facts.nextStart())
+        return forcesNewCluster(facts.nextStart())
                 .flatMap(option -> clusterOfData(facts))
-                .filter(cluster -> mustNote(facts.nextStart(), cluster, facts.peers(), facts.ownHosts()));
+                .filter(cluster -> mustNote(cluster, facts));
     }
 
     /** Voters without a quorum give no reason for a note, because the operator needs the option to replace them. */
-    private static boolean mustNote(
-            NextEtcdStart start, ClusterId cluster, Map<HostAddress, PeerState> peers, Set<HostAddress> own) {
-        boolean works = peers.entrySet().stream()
-                .anyMatch(peer -> peer.getValue() instanceof PeerState.Serving serving
-                        && serving.healthy()
-                        && serving.cluster().equals(cluster)
-                        && (votersOf(serving).size() > 1 || !isOwnOrLearner(peer.getKey(), serving, peers, own)));
-        boolean mayWork =
-                peers.values().stream().filter(PeerState::runsUnreadably).count() > 1;
-        return (works || mayWork)
-                && start.forcedStartNote().stream()
-                        .noneMatch(note -> note.cluster().equals(Optional.of(cluster))
-                                && (note.detail().equals(IN_UNIT)
-                                        || !placeIn(start).equals(IN_UNIT)));
+    private static boolean mustNote(ClusterId cluster, StartFacts facts) {
+        NextEtcdStart start = facts.nextStart();
+        boolean works = facts.peers().values().stream()
+                .anyMatch(peer -> peer instanceof PeerState.Serving it
+                        && it.healthy()
+                        && it.cluster().equals(cluster)
+                        && (votersOf(it).size() > 1 || !(it.learner() || isOwn(it, facts))));
+        boolean mayWork = facts.peers().values().stream()
+                        .filter(PeerState::runsUnreadably)
+                        .count()
+                > 1;
+        boolean isNoted = start.forcedStartNote().stream()
+                .filter(note -> note.cluster().equals(Optional.of(cluster)))
+                .anyMatch(
+                        note -> note.detail().equals(IN_UNIT) || !placeIn(start).equals(IN_UNIT));
+        return (works || mayWork) && !isNoted;
     }
 
     /** This node's etcd may answer at a DNS name, too, so its member id counts. */
-    private static boolean isOwnOrLearner(
-            HostAddress address, PeerState.Serving peer, Map<HostAddress, PeerState> peers, Set<HostAddress> own) {
-        return peer.learner()
-                || own.contains(address)
-                || own.stream()
-                        .map(peers::get)
-                        .anyMatch(it -> it instanceof PeerState.Serving here
-                                && here.self().equals(peer.self()));
+    private static boolean isOwn(PeerState.Serving peer, StartFacts facts) {
+        return facts.ownHosts().stream()
+                .map(facts.peers()::get)
+                .anyMatch(it ->
+                        it instanceof PeerState.Serving here && here.self().equals(peer.self()));
     }
 
     /**
@@ -194,16 +194,12 @@ public final class ForcedStartRules {
         NextEtcdStart start = seen.files().nextStart();
         return start.forcedStartNote().isPresent()
                 && seen.ownEtcd() instanceof PeerState.Serving own
-                && ((optionIn(start).isEmpty() && !mayBeUnread(start))
+                && ((forcesNewCluster(start).isEmpty() && !mayBeUnread(start))
                         || (own.healthy() && votersOf(own).equals(List.of(own.self()))));
     }
 
     private static List<MemberId> votersOf(PeerState.Serving member) {
         return member.members().stream().filter(Member::voter).map(Member::id).toList();
-    }
-
-    private static Optional<HarmfulSetting> optionIn(NextEtcdStart start) {
-        return EtcdSettingsRules.forcesNewCluster(start);
     }
 
     private static Optional<ClusterId> clusterOfData(StartFacts facts) {
@@ -228,14 +224,11 @@ public final class ForcedStartRules {
         boolean isLearner = state instanceof PeerState.Serving serving
                 ? serving.learner()
                 : state.reportedMembers().stream().anyMatch(member -> member.isAt(address) && member.learner());
-        return state.runsUnreadably() || (!isLearner && clusterOf(state).equals(Optional.of(cluster)));
-    }
-
-    private static Optional<ClusterId> clusterOf(PeerState state) {
-        return state.reportedCluster().or(() -> ClusterFinder.waitsFor(state));
+        return state.runsUnreadably()
+                || (!isLearner && ClusterFinder.clusterOf(state).equals(Optional.of(cluster)));
     }
 
     static boolean runs(PeerState state) {
-        return clusterOf(state).isPresent() || state.runsUnreadably();
+        return ClusterFinder.clusterOf(state).isPresent() || state.runsUnreadably();
     }
 }

@@ -125,7 +125,7 @@ public record HarmfulStartRules(Observation observation, DecisionPolicy policy) 
                 .toList();
         // Only the leader's quota is known in all modes, and with all releases of etcd.
         OptionalLong quota = view.stream()
-                .mapToLong(it -> databaseOfLeader(it).quota())
+                .mapToLong(it -> it.databaseOfLeader().quota())
                 .filter(it -> it > 0)
                 .findFirst();
         List<PeerUrl> urls = view.isPresent()
@@ -145,13 +145,9 @@ public record HarmfulStartRules(Observation observation, DecisionPolicy policy) 
                 urls);
     }
 
-    private static DatabaseStatus databaseOfLeader(ClusterView view) {
-        return view.leader().flatMap(view::find).map(view::databaseOf).orElse(DatabaseStatus.UNKNOWN);
-    }
-
     /** Returns 0 if the cluster refuses writes already. Its dead members must still be replaced, and no quota makes that worse. */
     private long databaseBytes(ClusterView view, NextEtcdStart start) {
-        DatabaseStatus ofLeader = databaseOfLeader(view);
+        DatabaseStatus ofLeader = view.databaseOfLeader();
         if (view.noSpace()) {
             return 0;
         }

@@ -20,8 +20,8 @@ class LearnerRulesTest {
             Scene.of("a").settled().nodes("a leader index 50000", "b voter index 50000", "c learner index 50000");
 
     private static String verdict(Scene scene) {
-        LearnerRules learners = new LearnerRules(scene.view(), scene.observation(), Duration.ofMinutes(5));
-        boolean stuck = !learners.stuck().isEmpty();
+        LearnerRules learners = new LearnerRules(scene.view(), scene.observation());
+        boolean stuck = learners.removeFirstStuck(Duration.ofMinutes(5)).isPresent();
         if (learners.promoteFirstReady().isEmpty()) {
             return stuck ? "stuck" : "waits";
         }
@@ -139,6 +139,23 @@ class LearnerRulesTest {
             String nodes, String idle, String rule, String decided, String reason) {
         Scene running = Scene.running("a", nodes.split("; "));
         assertDecides(rule, decided, reason, running.set("learners-idle", idle));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            once     | learner not-serving | 3m | remove d
+            once     | learner unnamed     | 3m | remove d
+            once     | learner not-serving | 2m | wait for others
+            # It receives a snapshot.
+            once     | learner holds-data  | 3m | wait for others
+            # The leader's node removes it.
+            periodic | learner not-serving | 1h | wait for others
+            """)
+    void withoutPeriodicModeAJoiningNodeRemovesTheLearnerThatKeepsItWaiting(
+            String mode, String learner, String idle, String decided) {
+        Scene joiner = Scene.of("e").nodes("a leader", "b voter", "c voter", "d " + learner, "e not-serving");
+
+        assertDecides(decided, joiner.set("mode", mode).set("learners-idle", "d " + idle));
     }
 
     /** Learner e is healthy. Periodic mode, a joining node and the last check before the change must agree. */

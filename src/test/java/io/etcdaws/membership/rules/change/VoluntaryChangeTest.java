@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.etcdaws.membership.rules.Scene;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.model.aws.TerminationNotice;
-import java.time.Duration;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -91,7 +90,7 @@ class VoluntaryChangeTest {
         Scene scene = Scene.running("a", (voters + "; d learner").split("; "));
         Stream.of(unstable.split(" ")).filter(it -> !it.equals("-")).forEach(it -> scene.set("unstable", it));
 
-        LearnerRules rules = new LearnerRules(scene.view(), scene.observation(), Duration.ZERO);
+        LearnerRules rules = new LearnerRules(scene.view(), scene.observation());
 
         assertEquals(isReady, rules.promoteFirstReady().isPresent());
     }

@@ -2,6 +2,7 @@ package io.etcdaws.membership.rules.worlds;
 
 import io.etcdaws.membership.rules.Decider;
 import io.etcdaws.membership.rules.Decisions;
+import io.etcdaws.membership.rules.GroupTagRules;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Decision.ChangeMembership;
 import io.etcdaws.membership.rules.decision.Decision.CompleteLifecycle;
@@ -69,7 +70,6 @@ final class Invariants {
             Rule.CONFIRM_GROUP_LOSS,
             Rule.TAG_GROUP,
             Rule.COMPLETE_LAUNCH,
-            Rule.REMOVE_STUCK_LEARNER,
             Rule.CORRECT_PEER_URL,
             Rule.REPLACE_ROOT_VOLUME,
             Rule.WAIT_FOR_OTHERS,
@@ -305,7 +305,10 @@ final class Invariants {
                 && isExpected()) {
             boolean firstLeader =
                     ownEtcd instanceof Serving it && world.firstLeader().equals(Optional.of(it.self()));
-            require("the leader's node tags the group first", !firstLeader);
+            // One-shot mode writes the tag before it carries out its decision.
+            boolean tagsFirst =
+                    new GroupTagRules(seen, policy).tagBefore(decision).isPresent();
+            require("the leader's node tags the group first", !firstLeader || tagsFirst);
         }
         if (hidesBadData()) {
             ClusterTag ofData = ClusterTag.of(seen.dataDirectory().cluster().orElseThrow());
@@ -423,7 +426,8 @@ final class Invariants {
         if (decision instanceof CompleteLifecycle && rule == Rule.ENTER_WARM_POOL) {
             return !isExpected();
         }
-        Decision once = Decider.decide(seen, world.oneShotPolicy());
+        // It leaves the changes that are left to the node whose turn it is.
+        Decision once = Decider.decide(seen.with(seen.process().actions().withoutLeftovers()), world.oneShotPolicy());
         // It joins as a learner and without promoting another. It stops etcd, and never moves data.
         Rule ofOnce = once.reason().rule();
         boolean actsDifferently =

@@ -230,6 +230,7 @@ final class WorldBuilder {
     private PeriodicWaits waits() {
         InstanceSighting unconfirmed = InstanceSighting.once(Optional.of(id(0)), InstanceState.NOT_FOUND, false, NOW);
         return new PeriodicWaits(
+                Set.of(),
                 own.mode() == Mode.GROUP_LOSS
                         ? Map.of(id(0), unconfirmed, id(5), sighting(5, Ec2.TERMINATED))
                         : Map.of(),

@@ -20,7 +20,7 @@ import io.etcdaws.membership.observe.GroupScanner.LookUp;
 import io.etcdaws.membership.observe.GroupScanner.Scan;
 import io.etcdaws.membership.observe.PeerProber;
 import io.etcdaws.membership.observe.PeerProber.Probe;
-import io.etcdaws.membership.round.history.GroupObservationHistory;
+import io.etcdaws.membership.observe.TerminationNoticeWatcher;
 import io.etcdaws.membership.rules.LastHealthyPeers;
 import io.etcdaws.membership.rules.Lines;
 import io.etcdaws.model.DataDirectory;
@@ -30,10 +30,10 @@ import io.etcdaws.model.PeerState.NotServing;
 import io.etcdaws.model.PeerState.Silent;
 import io.etcdaws.model.PeersFileState;
 import io.etcdaws.model.ScalingGroup;
-import io.etcdaws.model.StoppedEtcdExamination;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.InstanceSighting;
 import io.etcdaws.model.aws.InstanceState;
+import io.etcdaws.model.aws.TerminationNotice;
 import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.platform.aws.AwsCallException;
 import io.etcdaws.platform.aws.AwsCallException.Kind;
@@ -54,26 +54,29 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.junit.jupiter.api.Test;
 
 /** Tests the requests of an observation, their order, and the life of the probers. */
-class ClusterObserverTest extends ActorFixture {
+class RoundObserverTest extends ActorFixture {
     private static final InstanceId ID_OF_C = instance(3).id();
     private static final List<String> ALL_THREE = List.of("10.0.0.1", "10.0.0.2", "10.0.0.3");
 
-    private final TestProbe<ClusterObserver.Reply> replies = OneThread.KIT.createTestProbe();
+    private final TestProbe<RoundObserver.Reply> replies = OneThread.KIT.createTestProbe();
     private final TestProbe<Probe> second = OneThread.KIT.createTestProbe();
     private final List<String> lives = new ArrayList<>();
-    private final ActorRef<ClusterObserver.Command> observer =
-            spawn(ClusterObserver.create(ports(Mode.ONCE), aws.ref(), progress));
+    private final ActorRef<RoundObserver.Command> observer = observer(Mode.ONCE);
+    private boolean isIdentified;
 
-    private void request(Optional<ScalingGroup> lastGroup) {
-        observer.tell(new ClusterObserver.Observe(
-                SELF,
+    private void request(Optional<Observation> last) {
+        observer.tell(new RoundObserver.Observe(
                 GroupObservationHistory.blank(),
-                StoppedEtcdExamination.NONE,
+                last,
                 Depth.FULL,
-                lastGroup,
+                false,
                 LastHealthyPeers.NONE,
                 Set.of(),
                 replies.ref()));
+        if (!isIdentified) {
+            identified();
+            isIdentified = true;
+        }
     }
 
     private void observe(ScalingGroup group) {
@@ -85,7 +88,7 @@ class ClusterObserverTest extends ActorFixture {
     private Observation observed() {
         aws.expectNoMessage(Duration.ZERO);
         return Findings.inFirstRound(
-                replies.expectMessageClass(ClusterObserver.Found.class).findings());
+                replies.expectMessageClass(RoundObserver.Found.class).findings());
     }
 
     @Test
@@ -94,8 +97,8 @@ class ClusterObserverTest extends ActorFixture {
         Scan scan = aws.expectMessageClass(Scan.class);
         assertEquals(SELF, scan.node());
         AwsCallException failure = AwsFailures.of(Kind.DENIED, "not allowed");
-        scan.replyTo().tell(new GroupScanner.ScanFailed(failure));
-        replies.expectMessage(new ClusterObserver.Failed(failure));
+        scan.replyTo().tell(new GroupScanner.CallFailed(failure));
+        replies.expectMessage(new RoundObserver.Failed(RunResult.of(failure), Optional.empty()));
         assertEquals(List.of(), etcd.asked);
     }
 
@@ -121,11 +124,11 @@ class ClusterObserverTest extends ActorFixture {
 
     @Test
     void notesEachStepForTheMessageOfATimeout() {
-        disk = work -> {};
         request(Optional.empty());
         assertWaitsFor(FirstDecisionBlocker.AWS);
         scanned(ALONE);
         assertWaitsFor(FirstDecisionBlocker.PEERS);
+        disk = work -> {};
         etcd.answer(1, serving(1, A, A));
         assertWaitsFor(FirstDecisionBlocker.DISK);
     }
@@ -187,14 +190,23 @@ class ClusterObserverTest extends ActorFixture {
         asJoiner();
         observe(PAIR);
         AwsCallException failure = AwsFailures.of(Kind.UNREACHABLE, "no answer");
-        aws.expectMessageClass(LookUp.class).replyTo().tell(new GroupScanner.LookUpFailed(failure));
-        replies.expectMessage(new ClusterObserver.Failed(failure));
+        aws.expectMessageClass(LookUp.class).replyTo().tell(new GroupScanner.CallFailed(failure));
+        replies.expectMessage(new RoundObserver.Failed(RunResult.of(failure), Optional.empty()));
     }
 
     @Test
-    void withTheLastGroupItAsksAwsNothingAndTakesNoMemberForGone() {
+    void withTheLastGroupItLooksNothingUpAndTakesNoMemberForGone() {
         asJoiner();
-        request(Optional.of(PAIR));
+        observe(PAIR);
+        aws.expectMessageClass(LookUp.class)
+                .replyTo()
+                .tell(new GroupScanner.LookedUp(new Instances(Map.of(), Map.of()), M0));
+        Observation last = observed();
+        notices.tell(new TerminationNoticeWatcher.Noticed(
+                Optional.of(new TerminationNotice(TerminationNotice.Kind.INTERRUPTED, "a notice"))));
+
+        request(Optional.of(last));
+        scanFails(Kind.UNREACHABLE);
         assertEquals(Optional.empty(), observed().sightingOf(C));
     }
 

@@ -1,10 +1,10 @@
-package io.etcdaws.membership.round.history;
+package io.etcdaws.membership.round;
 
 import io.etcdaws.model.CustomNamePlacements;
 import io.etcdaws.model.GroupStability;
 import io.etcdaws.model.MemberRecord;
-import io.etcdaws.model.Observation;
 import io.etcdaws.model.ObservedHistory;
+import io.etcdaws.model.PeriodicWaits;
 import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.etcd.ClusterId;
@@ -31,7 +31,7 @@ public record GroupObservationHistory(
         Map<MemberId, MemberRecord> members,
         CustomNamePlacements placements,
         Optional<ClusterId> clusterSeen,
-        PendingMembershipChanges pending) {
+        PeriodicWaits waits) {
     record Listed(InstanceId id, Optional<HostAddress> address, boolean expected) {}
 
     public GroupObservationHistory {
@@ -46,7 +46,7 @@ public record GroupObservationHistory(
                 Map.of(),
                 CustomNamePlacements.NONE,
                 Optional.empty(),
-                PendingMembershipChanges.blank());
+                PeriodicWaits.NONE);
     }
 
     public GroupObservationHistory withScan(ScalingGroup group, MonotonicTime at) {
@@ -59,30 +59,21 @@ public record GroupObservationHistory(
         GroupStability next = stability.scans() > 0 && seen.equals(listed)
                 ? new GroupStability(stability.since(), at, stability.scans() + 1)
                 : new GroupStability(at, at, 1);
-        return new GroupObservationHistory(seen, next, members, placements, clusterSeen, pending);
+        return new GroupObservationHistory(seen, next, members, placements, clusterSeen, waits);
     }
 
     /**
-     * Restarts the time for which the group has been unchanged, because an etcd with data may run. A machine that refuses
+     * Adds the answers of the peers. If an etcd with data may run, the time for which the group has been unchanged begins again: a machine that refuses
      * connections now may just be booting.
      */
-    public GroupObservationHistory notQuiet() {
-        return new GroupObservationHistory(
-                listed,
-                new GroupStability(stability.scannedAt(), stability.scannedAt(), 0),
-                members,
-                placements,
-                clusterSeen,
-                pending);
-    }
-
-    public GroupObservationHistory withMembers(Map<MemberId, MemberRecord> records) {
-        return new GroupObservationHistory(listed, stability, records, placements, clusterSeen, pending);
+    public GroupObservationHistory withPeers(Map<MemberId, MemberRecord> records, boolean quiet) {
+        GroupStability next = quiet ? stability : new GroupStability(stability.scannedAt(), stability.scannedAt(), 0);
+        return new GroupObservationHistory(listed, next, records, placements, clusterSeen, waits);
     }
 
     public GroupObservationHistory withClusters(Set<ClusterId> seen) {
         Optional<ClusterId> first = clusterSeen.or(() -> seen.stream().min(Comparator.comparing(ClusterId::toString)));
-        return new GroupObservationHistory(listed, stability, members, placements, first, pending);
+        return new GroupObservationHistory(listed, stability, members, placements, first, waits);
     }
 
     /** Adopts the placements that an earlier process has stored, unless this process already knows some. */
@@ -91,18 +82,14 @@ public record GroupObservationHistory(
     }
 
     public GroupObservationHistory with(CustomNamePlacements known) {
-        return new GroupObservationHistory(listed, stability, members, known, clusterSeen, pending);
+        return new GroupObservationHistory(listed, stability, members, known, clusterSeen, waits);
     }
 
-    public GroupObservationHistory with(PendingMembershipChanges known) {
+    public GroupObservationHistory with(PeriodicWaits known) {
         return new GroupObservationHistory(listed, stability, members, placements, clusterSeen, known);
     }
 
     public ObservedHistory forRules(Optional<OperatorPause> pause) {
-        return new ObservedHistory(stability, members, clusterSeen, pause, pending.forRules());
-    }
-
-    public GroupObservationHistory after(Observation seen) {
-        return with(placements.after(seen));
+        return new ObservedHistory(stability, members, clusterSeen, pause, waits);
     }
 }

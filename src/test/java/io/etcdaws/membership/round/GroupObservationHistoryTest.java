@@ -1,4 +1,4 @@
-package io.etcdaws.membership.round.history;
+package io.etcdaws.membership.round;
 
 import static io.etcdaws.Samples.M0;
 import static io.etcdaws.Samples.group;

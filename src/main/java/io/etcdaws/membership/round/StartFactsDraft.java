@@ -17,37 +17,37 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Holds the answers that the {@link RoundObserver} has got about the next start of etcd. It does no input or output, and has no rules. */
-record StartDraft(
+record StartFactsDraft(
         Stage asked,
         Contents files,
         Optional<LocalNode> self,
         Optional<ScalingGroup> group,
         Map<HostAddress, PeerState> listed) {
 
-    static StartDraft of(Contents files) {
-        return new StartDraft(Stage.DISK, files, Optional.empty(), Optional.empty(), Map.of());
+    static StartFactsDraft of(Contents files) {
+        return new StartFactsDraft(Stage.DISK, files, Optional.empty(), Optional.empty(), Map.of());
     }
 
-    StartDraft after(Stage stage) {
-        return new StartDraft(stage, files, self, group, listed);
+    StartFactsDraft after(Stage stage) {
+        return new StartFactsDraft(stage, files, self, group, listed);
     }
 
-    StartDraft with(LocalNode node) {
-        return new StartDraft(asked, files, Optional.of(node), group, listed);
+    StartFactsDraft with(LocalNode node) {
+        return new StartFactsDraft(asked, files, Optional.of(node), group, listed);
     }
 
-    StartDraft with(Contents latest) {
-        return new StartDraft(asked, latest, self, group, listed);
+    StartFactsDraft with(Contents latest) {
+        return new StartFactsDraft(asked, latest, self, group, listed);
     }
 
-    StartDraft with(ScalingGroup latest) {
-        return new StartDraft(asked, files, self, Optional.of(latest), listed);
+    StartFactsDraft with(ScalingGroup latest) {
+        return new StartFactsDraft(asked, files, self, Optional.of(latest), listed);
     }
 
-    StartDraft with(PeerProber.Result probed) {
+    StartFactsDraft with(PeerProber.Result probed) {
         Map<HostAddress, PeerState> more = new HashMap<>(listed);
         more.put(probed.peer().address(), probed.state());
-        return new StartDraft(asked, files, self, group, more);
+        return new StartFactsDraft(asked, files, self, group, more);
     }
 
     List<HostAddress> listedHosts() {
