@@ -109,7 +109,7 @@ final class ModelRegressionSimulationTest {
      */
     @Test
     void aChangeOfMembersDuringALookUpIsExcused() {
-        KeptSchedule.of(2, 5, Version.V3_5, 70_000)
+        KeptSchedule.of(107, 5, Version.V3_5, 70_000)
                 .at(5_000, Kind.FULL_DISK, 1, 40)
                 .at(25_000, Kind.DETACH, 2, 1)
                 .at(47_700, Kind.AWS_FAILS, 0, 80)
