@@ -34,6 +34,7 @@ from benchmarks.lab import AWS_CLI, KEYS, Lab, javas
 from benchmarks.leases import leases
 from benchmarks.namespace import namespace
 from benchmarks.node_at_rest import rest
+from benchmarks.own_data import own_data
 from benchmarks.recovery import recovery
 from benchmarks.release import release, release_backup
 from benchmarks.restore import restore
@@ -381,7 +382,7 @@ ROWS: dict[str, Callable[[Lab, argparse.Namespace], list[Row]]] = {
     "snapshot": snapshot, "defragment": defragment, "page": page, "options": java_options,
     "release": release, "restore": restore, "changes": changes, "tenfold": tenfold, "compare": compare, "clients": clients,
     "namespace": namespace, "usage": usage, "recovery": recovery, "choice": choice, "release-backup": release_backup, "leases": leases,
-    "rest": rest, **distant.ROWS,
+    "rest": rest, "own-data": own_data, **distant.ROWS,
 }  # fmt: skip
 
 
