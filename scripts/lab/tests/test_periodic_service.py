@@ -102,7 +102,8 @@ class HealthyClusterTest(SharedClusterTest):
 
     def test_allUnitsAreValid(self) -> None:
         units = self.node.run("sh", "-c", "ls /usr/lib/systemd/system/etcd-* /etc/systemd/system/etcd.service").split()
-        self.assertEqual(16, len(units))
+        shipped = [file.name for file in (SCRIPTS / "node").iterdir() if file.suffix in (".service", ".timer", ".path")]
+        self.assertCountEqual(shipped, [unit.rpartition("/")[2] for unit in units])
         self.node.run("ln", "-s", "/bin/true", "/usr/sbin/haproxy")  # only proxies have it
         self.addCleanup(self.node.run, "rm", "/usr/sbin/haproxy")
         for name in units:

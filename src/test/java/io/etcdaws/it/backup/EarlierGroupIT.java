@@ -89,6 +89,7 @@ class EarlierGroupIT extends RecordingTest {
         etcdctl(old, "put k old");
         old.run("snapshot", "save").succeeded();
         old.terminate();
+        group.cloud().tag("etcd-aws:cluster-id", "");
 
         group.cloud().setHooks(true);
         group.cloud().setDesired(2);

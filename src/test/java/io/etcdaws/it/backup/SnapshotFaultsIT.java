@@ -105,14 +105,14 @@ class SnapshotFaultsIT extends WholeProgramTest {
     }
 
     @Test
-    void aSilentBucketDoesNotDelayTheFirstStart() {
+    void aSilentBucketDoesNotDelayTheFirstStartIfTheNodesDoNotWaitForABackup() {
         LabNode node = usingBucket(groupOf(1).node(0));
-        node.with("ETCD_AWS_BOOTSTRAP_STABLE_MARGIN", "5s");
+        node.with("ETCD_AWS_BOOTSTRAP_WAIT_IF_BACKUP_EXISTS", "false");
 
         Result once = node.run("--once");
 
         once.succeeded();
-        assertTrue(requestHeld.isDone(), "it has asked the bucket");
+        assertFalse(requestHeld.isDone(), "it has asked the bucket");
         assertTrue(once.took().toSeconds() < 20, once::toString);
         assertFalse(once.stderr().contains("WARN") || once.stderr().contains("ERROR"), once::toString);
     }
