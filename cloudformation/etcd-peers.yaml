@@ -1021,7 +1021,11 @@ Resources:
               TlsOption: !If
                 - HasOwnAuthority
                 - !Sub '--tls-authority ''${TlsAuthoritySource}:${TlsAuthority}'''
-                - !If [HasSecrets, !Sub '--tls-authority secretsmanager:${AuthoritySecret} --tls-client secretsmanager:${ClientSecret}', '']
+                - !If
+                  - HasSecrets
+                  - !Sub '--tls-authority secretsmanager:${AuthoritySecret} --tls-client secretsmanager:${ClientSecret}'
+                  # This counts as a choice, like --no-tls, which an older bundle would refuse.
+                  - '--set ETCD_AWS_ETCD_CLIENT_SCHEME=http'
               BalancerOption: !If [HasTlsBalancer, !Sub '--tls-name ''${NetworkLoadBalancer.DNSName}''', '']
               NameOption: !If [HasTlsName, !Sub '--tls-name ''${DnsName}''', '']
               HealthOption: !If [OpensMetrics, '--etcd-set ETCD_LISTEN_METRICS_URLS=http://0.0.0.0:2381', '']

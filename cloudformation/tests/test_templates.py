@@ -469,6 +469,10 @@ class TemplatesTest(unittest.TestCase):
             problems = [line for line in result.stdout.splitlines() if re.search(r"SC\d+", line) and "SC2194" not in line and "SC2195" not in line and "wiki" not in line]
             self.assertEqual([], problems, script)
 
+    def test_aMemberAlwaysTellsSetupWhetherItUsesTls(self) -> None:
+        for tls, option in (("yes", "--tls-authority "), ("no", "--set ETCD_AWS_ETCD_CLIENT_SCHEME=http ")):
+            self.assertIn(option, Rendering(Template("etcd-peers"), {"Tls": tls}).user_data())
+
     def test_theCertificatesHaveTheNamesThatClientsCall(self) -> None:
         for rendering in renderings("etcd-peers"):
             named = re.findall(r"--tls-name '([^']*)'", rendering.user_data())

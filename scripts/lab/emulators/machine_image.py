@@ -85,7 +85,7 @@ def build_image(base: str, image: Path) -> None:
         (machine,) = cloud.boot(*cloud.aws.instances)
         machine.put(release.archive, ETCD_ARCHIVE)
         install_package(machine, DEB)
-        machine.run("etcd-aws", "setup", "--no-start", *release.setup_options())
+        machine.run("etcd-aws", "setup", "--no-start", "--no-tls", *release.setup_options())
         machine.run("cp", "/var/cache/etcd-aws/classes.jsa", "/root")
         for unit, lines in QUICKER.items():
             machine.write(f"[Service]\n{lines}\n", QUICKER_FILE.format(unit))

@@ -26,7 +26,7 @@ class BlankDiskTest(NodeTest):
     def test_onlyANewVolumeWouldBeFormatted(self) -> None:
         root = self.node()
         noise = "head -c 8M /dev/urandom >/disk"
-        plan = "etcd-aws setup --dry-run --data-device /disk"
+        plan = "etcd-aws setup --no-tls --dry-run --data-device /disk"
         self.assertIn("would format /disk", root.run(f"{noise}; {plan}"))
         for change in (
             "mkfs.ext4 -q -E nodiscard /disk",
@@ -44,7 +44,7 @@ class LauncherTest(NodeTest):
         root.write("/stubs/time", "")  # libfaketime cannot change its user
         root.stub("curl", "")
         root.stub("setpriv", 'exec /usr/bin/setpriv "$@"')
-        said = root.run(f"{WITH_AWS}; /opt/etcd-aws/setup --set 'A=größe' --signal etcd/Group")
+        said = root.run(f"{WITH_AWS}; /opt/etcd-aws/setup --no-tls --set 'A=größe' --signal etcd/Group")
         self.assertIn("\nA=größe\n", said)  # the Java stub prints the environment of the snapshot
         self.assertNotIn("socks5", said)
         self.assertRegex(root.read("/calls"), r"(?s)setpriv --reuid=etcd [^\n]* snapshot save --if-upgrading .*Status=SUCCESS")
@@ -79,7 +79,7 @@ class PackagesTest(NodeTest):
         root = self.node()
         root.stub("sleep", "")
         root.stub("dnf", self.locked_at_first("dnf", 20, "mv /root/java /stubs/bin"))
-        root.run(f"rm /etc/debian_version; {self.WITHOUT_JAVA}; etcd-aws setup; etcd-aws setup --again")
+        root.run(f"rm /etc/debian_version; {self.WITHOUT_JAVA}; etcd-aws setup --no-tls; etcd-aws setup --again")
         self.assertEqual(21, root.read("/calls").count("dnf -q -y install java-17-amazon-corretto-headless"))
 
     def test_setupStartsNothingIfItCannotInstallJava(self) -> None:

@@ -140,11 +140,27 @@ class TakeoverTest(unittest.TestCase):
     def test_aPlainSetupOverridesTheConfigurationFileOfAPackage(self) -> None:
         with ForeignCluster(INSTALLATIONS["percona"], 1) as cluster:
             (node,) = cluster.nodes
-            setup = f"etcd-aws setup --set AWS_ENDPOINT_URL={AWS_URL}"
+            setup = f"etcd-aws setup --no-tls --set AWS_ENDPOINT_URL={AWS_URL}"
             self.assertIn("etcd-aws setup --take-over", run(*node.command("sh", "-c", setup), code=1))
             node.run("sh", "-ec", "systemctl stop etcd; rm -r /var/lib/etcd/member")
+            self.assertIn("the group has no cluster yet", run(*node.command("sh", "-c", setup.replace("--no-tls", "")), code=1))
             self.assertIn("gives it the configuration file /etc/etcd/etcd.conf.yaml", node.run("sh", "-c", setup))
             cluster.await_healthy()
+
+    def test_aUnitThatRunsOnceInFrontOfEtcdMustGoFirst(self) -> None:
+        with ForeignCluster(INSTALLATIONS["debian"], 1) as cluster:
+            (node,) = cluster.nodes
+            node.write("#!/bin/sh\necho etcd-aws --once\n", "/usr/local/bin/peers", 0o755)
+            node.write("[Service]\nType=oneshot\nExecStart=/usr/local/bin/peers\n", "/etc/systemd/system/peers.service")
+            dependency = "/etc/systemd/system/etcd.service.d/peers.conf"
+            node.write("[Unit]\nRequires=peers.service\nAfter=peers.service\n", dependency)
+            node.run("sh", "-ec", "systemctl daemon-reload; systemctl restart etcd")
+            cluster.await_service()
+            self.assertIn("etcd.service waits for peers.service", cluster.take_over(node, code=1))
+            node.run("sh", "-ec", f"rm {dependency}; systemctl daemon-reload; systemctl restart etcd")
+            cluster.await_service()
+            cluster.take_over(node)
+            self.assertNotIn("peers.service", unit_property(node, "etcd", "Requires") + unit_property(node, "etcd", "After"))
 
 
 class ByHandTest(unittest.TestCase):

@@ -23,6 +23,8 @@ public final class EtcdAwsCommand {
     public static final ShellCommand RESTART_ETCD_DRY_RUN = own("restart-etcd --dry-run");
     public static final ShellCommand RENEW_CERTIFICATES = own("certificates renew");
     public static final ShellCommand SETUP_AGAIN = own("setup --again");
+    public static final ShellCommand SETUP_WITH_TLS = own("setup --tls-authority secretsmanager:SECRET");
+    public static final ShellCommand SETUP_WITHOUT_TLS = own("setup --no-tls");
     public static final ShellCommand TAKE_OVER = own("setup --take-over");
     public static final ShellCommand SETUP_WITH_OLD_ETCD = own("setup --again --etcd OLD");
     public static final ShellCommand IAM_POLICY = own("iam-policy");

@@ -47,6 +47,7 @@ public final class SetupOptions {
     private static final List<String> OTHER_VALUES =
             List.of("--tls-name", "--set", "--etcd-set", "--settings", "--restart-etcd");
     private static final List<String> STORED_FLAGS = List.of("--session-manager", "--ec2-clock", "--metrics");
+    private static final List<String> OTHER_FLAGS = List.of("--no-start", "--no-tls", TAKE_OVER);
 
     private final Map<String, String> values = new HashMap<>(Map.of("--role", "member", "--data-device", "none"));
     private final Set<String> flags = new HashSet<>();
@@ -67,7 +68,7 @@ public final class SetupOptions {
         this.splitter = splitter;
         for (Iterator<String> rest = words.iterator(); rest.hasNext(); ) {
             String name = rest.next();
-            if (STORED_FLAGS.contains(name) || name.equals("--no-start") || name.equals(TAKE_OVER)) {
+            if (STORED_FLAGS.contains(name) || OTHER_FLAGS.contains(name)) {
                 flags.add(name);
             } else if (!STORED_VALUES.contains(name) && !OTHER_VALUES.contains(name)) {
                 unknown.add(name);
@@ -231,6 +232,19 @@ public final class SetupOptions {
 
     public Optional<String> tlsClient() {
         return value("--tls-client");
+    }
+
+    boolean declinesTls() {
+        return flags.contains("--no-tls");
+    }
+
+    /** Whether these options say if clients use TLS. With their own certificates, operators set the scheme. A proxy has no choice. */
+    public boolean choosesTls() {
+        return isProxy()
+                || declinesTls()
+                || tlsAuthority().isPresent()
+                || Stream.of("ETCD_AWS_ETCD_CLIENT_SCHEME", "ETCD_CLIENT_SCHEME")
+                        .anyMatch(name -> setting(name).isPresent());
     }
 
     public List<String> tlsNames() {

@@ -96,6 +96,9 @@ public final class SetupOptionsValidator {
     private void checkTls(SetupOptions options) {
         String authority = options.tlsAuthority().orElse("");
         String client = options.tlsClient().orElse("");
+        require(
+                !options.declinesTls() || (authority + client).isEmpty(),
+                "--no-tls cannot be used with --tls-authority or --tls-client");
         if (!client.isEmpty()) {
             require(!options.isProxy() || authority.isEmpty(), ONLY_FOR_MEMBERS);
             require(

@@ -51,6 +51,10 @@ public final class SetupArguments {
                             + " it. SOURCE is a file from etcd-aws certificates authority, or secretsmanager:SECRET, which the first node"
                             + " fills. It may also contain one certificate with its key, which then signs for members, proxies and clients."
                             + " Any SOURCE and ssm:PARAMETER work, but are never written."),
+            flag(
+                    "--no-tls",
+                    "Form a cluster without TLS. Everybody who reaches its port can read and write all keys, and TLS cannot be"
+                            + " added later. A new cluster or an image requires this, --tls-authority, or a client scheme in --set."),
             text(
                     "--tls-client",
                     "SOURCE",

@@ -3,6 +3,7 @@ package io.etcdaws.node.setup.commands;
 import io.etcdaws.node.rules.setup.EtcdRestartKind;
 import io.etcdaws.node.rules.setup.SetupOptions;
 import io.etcdaws.node.setup.SetupHost;
+import io.etcdaws.node.setup.SetupOptionsReader;
 import io.etcdaws.node.setup.SetupPlan;
 import io.etcdaws.node.setup.SetupRun;
 import io.etcdaws.node.takeover.TakeOver;
@@ -35,7 +36,9 @@ public record SetupCommand(SetupHost.Opener hosts, TakeOverCluster.Opener cluste
                         "A SOURCE is a file, an https:// URL or s3://BUCKET/KEY.",
                         "Exit codes: 0 success, 1 failure, 2 wrong usage.")
                 .withOptions(SetupArguments.ALL.toArray(Option<?>[]::new))
-                .withExample("setup --etcd 3.7.5", "Install etcd, and make this machine a member.")
+                .withExample(
+                        "setup --etcd 3.7.5 --tls-authority secretsmanager:etcd/authority",
+                        "Install etcd, and make this machine a member.")
                 .withExample("setup --take-over --dry-run", "Show how the etcd on this machine would be taken over.")
                 .withExample("setup --again --metrics --dry-run", "Show what one more option would change.");
     }
@@ -57,7 +60,7 @@ public record SetupCommand(SetupHost.Opener hosts, TakeOverCluster.Opener cluste
         try {
             run.installAgent();
             run.installHaproxy();
-            plan = Optional.of(planOf(run));
+            plan = Optional.of(planOf(run, session));
             return apply(plan.get(), session);
         } catch (CommandFailedException | UsageException | RuntimeException e) {
             run.giveUpIfFirstBoot(e, plan.map(Plan::steps));
@@ -67,15 +70,21 @@ public record SetupCommand(SetupHost.Opener hosts, TakeOverCluster.Opener cluste
 
     @Override
     public Plan plan(CommandSession session) throws IOException, CommandFailedException, UsageException {
-        return planOf(start(session));
+        return planOf(start(session), session);
     }
 
     private SetupRun start(CommandSession session) throws IOException, CommandFailedException, UsageException {
         return SetupRun.start(SetupArguments.in(session.invocation()), session, hosts);
     }
 
-    private static Plan planOf(SetupRun run) throws CommandFailedException, UsageException {
-        return new Plan(run, run.plan());
+    private Plan planOf(SetupRun run, CommandSession session) throws CommandFailedException, UsageException {
+        Plan plan = new Plan(run, run.plan());
+        if (SetupArguments.in(session.invocation()).contains(List.of(SetupOptionsReader.AGAIN))) {
+            return plan; // The last run has chosen.
+        }
+        boolean waited =
+                run.attempt(() -> new TlsChoiceCheck(run.host(), run.options(), clusters).requireChoice(session));
+        return waited ? new Plan(run, run.plan()) : plan; // A disk that was blank may have data by now.
     }
 
     @Override

@@ -226,7 +226,7 @@ class SetupCommandTest {
 
     @Test
     void anImageStartsNothingAndGetsItsClassArchive() {
-        setup.succeeds("--no-start");
+        setup.succeeds("--no-start --no-tls");
 
         assertEquals(List.of(), host.calls("systemctl --no-block"));
         assertEquals(List.of("/opt/etcd-aws/etcd-aws --launcher-archive"), host.calls("/opt"));

@@ -15,6 +15,7 @@ final class SetupFixture {
     static final String READING =
             "setpriv |grep |nproc|id |uname |findmnt |mountpoint |blkid |lsblk |date |curl |fetch |systemctl (show|cat|-q is-)|.* (--)?version|.* haproxy -v";
 
+    final SurveyedGroup group = new SurveyedGroup();
     final FakeHost host;
     final CommandLines lines;
 
@@ -22,7 +23,7 @@ final class SetupFixture {
         FakeHost fake = new FakeHost(directory);
         host = fake;
         lines = new CommandLines(
-                () -> List.of(new SetupCommand(fake, (session, options, settings) -> fake.cluster.orElseThrow())));
+                () -> List.of(new SetupCommand(fake, (session, options, settings) -> fake.cluster.orElse(group))));
     }
 
     /** Returns what it has said, and forgets the calls of earlier runs. */

@@ -62,7 +62,8 @@ class SetupSettingsTest {
         host.exits("setpriv", 1);
         String options = "--set ETCD_AWS_ETCD_USERNAME=root --set ETCD_AWS_ETCD_PASSWORD_FILE=/ca.pem";
         setup.refuses(options, 2, "etcd's user cannot read /ca.pem");
-        assertTrue(setup.succeeds(options + " --no-start").contains("warning: etcd's user cannot read /ca.pem"));
+        assertTrue(
+                setup.succeeds(options + " --no-start --no-tls").contains("warning: etcd's user cannot read /ca.pem"));
     }
 
     @Test
@@ -75,7 +76,7 @@ class SetupSettingsTest {
 
     @Test
     void settingsThatHaveNeverWorkedCanBeCorrected() throws IOException {
-        setup.succeeds("--no-start");
+        setup.succeeds("--no-start --no-tls");
         hasMemberWithTls();
         setup.succeeds("--again" + HTTPS);
         setup.refuses("--again --set ETCD_PEER_SCHEME=", 1, "the other nodes could no longer talk to it");

@@ -214,7 +214,7 @@ class SetupUnitTest {
         setup.refuses("", 1, "etcd-aws setup --take-over");
 
         assertTrue(host.write(NodePaths.ETCD, "").toFile().setExecutable(true));
-        setup.succeeds("--no-start");
+        setup.succeeds("--no-start --no-tls");
         assertFalse(isOverridden(), "the operator's drop-ins must count");
     }
 
@@ -259,7 +259,7 @@ class SetupUnitTest {
     @Test
     void theDropInOfAnImageDoesNotRunTwice() throws IOException {
         host.write(UNIT, "ExecStart=/usr/bin/etcd");
-        setup.succeeds("--no-start");
+        setup.succeeds("--no-start --no-tls");
         host.write(UNIT, WITH_FILE);
 
         setup.succeeds("");
