@@ -21,7 +21,7 @@ Metadata:
       - Label: { default: TLS }
         Parameters: [Tls, TlsKmsKeyArn]
       - Label: { default: Access }
-        Parameters: [AdminAccess, KeyName, SshSecurityGroupId]
+        Parameters: [AdminAccess, KeyName, SshSecurityGroupId, MetadataUsers]
       - Label: { default: Load balancer and DNS }
         Parameters: [LoadBalancer, HostedZoneId, DnsName]
       - Label: { default: Alarms and monitoring }
@@ -239,6 +239,14 @@ Parameters:
     AllowedPattern: '(sg-[0-9a-f]{8,17})?'
     Description: The security group of the machines that may connect with SSH. Required if AdminAccess is ssh.
     ConstraintDescription: must be the id of a security group, or empty.
+  MetadataUsers:
+    Type: String
+    Default: ''
+    AllowedPattern: '|([A-Za-z_][A-Za-z0-9_.-]*|[0-9]{1,9})(,([A-Za-z_][A-Za-z0-9_.-]*|[0-9]{1,9}))*'
+    Description: >-
+      Further Linux users that may reach the metadata service on the members, as names or ids separated by commas. They get
+      the members' role, and so all of etcd's data. Root and etcd always may.
+    ConstraintDescription: must be names or ids of users, separated by commas.
   LoadBalancer:
     Type: String
     Default: 'no'
@@ -403,6 +411,7 @@ Conditions:
   HasSecrets: !And [!Condition HasTls, !Not [!Condition HasOwnAuthority]]
   HasTlsKey: !And [!Condition HasTls, !Not [!Equals [!Ref TlsKmsKeyArn, '']]]
   HasAgent: !Equals [!Ref AdminAccess, session-manager]
+  HasMetadataUsers: !Not [!Equals [!Ref MetadataUsers, '']]
   HasSsh: !And [!Equals [!Ref AdminAccess, ssh], !Not [!Equals [!Ref SshSecurityGroupId, '']]]
   HasBalancer: !Equals [!Ref LoadBalancer, 'yes']
   HasDnsName: !And [!Condition HasBalancer, !Not [!Equals [!Ref DnsName, '']]]
@@ -1011,7 +1020,7 @@ Resources:
               cat "$work/errors" >&2
               rm -r "$work" ./*.deb ./*.rpm
               etcd-aws setup --role member \
-                  --etcd '${EtcdUrl}' --etcd-sha256 '${EtcdSha256}' --cluster-token '${Token}' \
+                  --etcd '${EtcdUrl}' --etcd-sha256 '${EtcdSha256}' --cluster-token '${Token}' --set 'METADATA_USERS=root,etcd${MoreUsers}' \
                   --data-device auto --group '${AWS::StackName}' ${TlsOption} ${BalancerOption} ${NameOption} ${HealthOption} ${MetricsOption} \
                   --etcd-set "ETCD_QUOTA_BACKEND_BYTES=$((${DatabaseQuota} << 30))" ${AgentOption} ${SnapshotOption}${RestoreOption}${LossOption} --ec2-clock --audit-log '/etcd-aws/${AWS::StackName}' \
                   --etcd-set ETCD_WATCH_PROGRESS_NOTIFY_INTERVAL=5s --set 'AUDIT_LOG_COPY=${KeptLog}' --signal '${AWS::StackName}/Group'${RecoveryOption}${ScrapeOption}${SettingsOption}
@@ -1029,6 +1038,7 @@ Resources:
               BalancerOption: !If [HasTlsBalancer, !Sub '--tls-name ''${NetworkLoadBalancer.DNSName}''', '']
               NameOption: !If [HasTlsName, !Sub '--tls-name ''${DnsName}''', '']
               HealthOption: !If [OpensMetrics, '--etcd-set ETCD_LISTEN_METRICS_URLS=http://0.0.0.0:2381', '']
+              MoreUsers: !If [HasMetadataUsers, !Sub ',${MetadataUsers}', '']
               AgentOption: !If [HasAgent, --session-manager, '']
               MetricsOption: !If [HasAlarms, '--metrics', '']
               SnapshotOption: !If [HasBucket, !Sub '--set ETCD_AWS_SNAPSHOT_LOCATION=s3://${SnapshotBucket}', '']

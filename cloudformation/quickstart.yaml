@@ -17,7 +17,7 @@ Metadata:
       - Label: { default: TLS }
         Parameters: [TlsKmsKeyArn]
       - Label: { default: Access }
-        Parameters: [AdminAccess, KeyName, SshSecurityGroupId]
+        Parameters: [AdminAccess, KeyName, SshSecurityGroupId, MetadataUsers]
       - Label: { default: Load balancer and DNS }
         Parameters: [LoadBalancer, HostedZoneId, DnsName]
       - Label: { default: Alarms and monitoring }
@@ -54,6 +54,7 @@ Metadata:
       AdminAccess: { default: Operator access }
       KeyName: { default: SSH key }
       SshSecurityGroupId: { default: Source security group for SSH }
+      MetadataUsers: { default: Further users of the role }
       LoadBalancer: { default: Internal load balancer }
       HostedZoneId: { default: Hosted zone }
       DnsName: { default: DNS name }
@@ -239,6 +240,14 @@ Parameters:
     AllowedPattern: '(sg-[0-9a-f]{8,17})?'
     Description: The security group of the machines that may connect with SSH. Required if AdminAccess is ssh.
     ConstraintDescription: must be the id of a security group, or empty.
+  MetadataUsers:
+    Type: String
+    Default: ''
+    AllowedPattern: '|([A-Za-z_][A-Za-z0-9_.-]*|[0-9]{1,9})(,([A-Za-z_][A-Za-z0-9_.-]*|[0-9]{1,9}))*'
+    Description: >-
+      Further Linux users that may reach the metadata service on the members, as names or ids separated by commas. They get
+      the members' role, and so all of etcd's data. Root and etcd always may.
+    ConstraintDescription: must be names or ids of users, separated by commas.
   LoadBalancer:
     Type: String
     Default: 'no'
@@ -446,6 +455,7 @@ Resources:
         AutomaticRecovery: !If [Recovers, 'yes', !Ref 'AWS::NoValue']
         TlsKmsKeyArn: !Ref TlsKmsKeyArn
         AdminAccess: !Ref AdminAccess
+        MetadataUsers: !Ref MetadataUsers
         KeyName: !Ref KeyName
         SshSecurityGroupId: !Ref SshSecurityGroupId
         LoadBalancer: !Ref LoadBalancer

@@ -54,6 +54,7 @@ locals {
     AdminAccess               = var.AdminAccess
     KeyName                   = var.KeyName
     SshSecurityGroupId        = var.SshSecurityGroupId
+    MetadataUsers             = var.MetadataUsers
     LoadBalancer              = var.LoadBalancer
     HostedZoneId              = var.HostedZoneId
     DnsName                   = var.DnsName

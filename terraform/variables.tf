@@ -185,6 +185,12 @@ variable "SshSecurityGroupId" {
   default     = null
 }
 
+variable "MetadataUsers" {
+  description = "Further Linux users that may reach the metadata service on the members, as names or ids separated by commas. They get the members' role, and so all of etcd's data. Root and etcd always may."
+  type        = string
+  default     = null
+}
+
 variable "LoadBalancer" {
   description = "Whether to create an internal Network Load Balancer, which gives clients one address. Use it for clients that cannot have a proxy on their own machine. See docs/clients.md."
   type        = string

@@ -27,7 +27,7 @@ PRODUCTION = {
     "VolumeKmsKeyArn": KEY, "TlsKmsKeyArn": KEY, "SnapshotKmsKey": KEY, "DataVolumesOnTermination": "keep", "AlarmTopicArn": TOPIC,
     "LoadBalancer": "yes", "HostedZoneId": "Z12345678", "DnsName": "etcd.internal", "SystemVolumeSize": "20", "SnapshotVersionDays": "30",
     "CopyBucket": "copy", "CopyKmsKey": KEY, "Settings": "ETCD_LOG_LEVEL=warn", "AutomaticRecovery": "yes", "AlarmEmail": "a@example.com",
-    "DeletionProtection": "yes", "MonitoringSecurityGroupId": "sg-22222222",
+    "DeletionProtection": "yes", "MonitoringSecurityGroupId": "sg-22222222", "MetadataUsers": "cwagent",
 }  # fmt: skip
 
 

@@ -65,7 +65,7 @@ CHOICES: dict[str, dict[str, list[dict[str, str]]]] = {
         ],
         "volumes": [{}, {"VolumeKmsKeyArn": "arn:aws:kms:us-east-1:123456789012:key/a", "DataVolumesOnTermination": "keep"}],
         "tls": [{}, {"Tls": "no"}, {"TlsKmsKeyArn": "arn:aws:kms:us-east-1:123456789012:key/b"}],
-        "access": [{}, {"AdminAccess": "none"}, {"AdminAccess": "ssh", "KeyName": "key", "SshSecurityGroupId": "sg-12345678"}],
+        "access": [{}, {"AdminAccess": "none", "MetadataUsers": "cwagent,1000"}, {"AdminAccess": "ssh", "KeyName": "key", "SshSecurityGroupId": "sg-12345678"}],
         "names": [{}, {"LoadBalancer": "yes"}, {"LoadBalancer": "yes", "HostedZoneId": "Z12345678", "DnsName": "etcd.internal"}],
         "alarms": [{}, {"Alarms": "no"}, {"AlarmTopicArn": "arn:aws:sns:us-east-1:123456789012:topic", "AlarmEmail": "a@example.com", **MONITORED}],
     },
@@ -513,6 +513,12 @@ class TemplatesTest(unittest.TestCase):
                 options = rendering.user_data().split("etcd-aws setup")[1].split()
                 self.assertIn("--ec2-clock", options)
                 self.assertEqual(rendering.values["AdminAccess"] == "session-manager", "--session-manager" in options)
+
+    def test_onlyMembersKeepOtherUsersFromTheirRole(self) -> None:
+        for given, users in (("", "root,etcd"), ("cwagent,1000", "root,etcd,cwagent,1000")):
+            self.assertIn(f" --set 'METADATA_USERS={users}' ", Rendering(Template("etcd-peers"), {"MetadataUsers": given}).user_data())
+        for rendering in renderings("etcd-proxy"):
+            self.assertNotIn("METADATA_USERS", rendering.user_data())
 
     def test_noUpdateReplacesNodesBecauseAnImageIsNewer(self) -> None:
         for name in NAMES:

@@ -22,7 +22,7 @@ from test_templates import SUM, Rendering, Template
 
 PUBLIC = (
     "package", "etcd-aws", "deploy", "destroy",
-    "node/aws-request", "developer/acceptance",
+    "node/aws-request", "node/guard-metadata", "developer/acceptance",
 )  # fmt: skip
 AMD64, ARM64 = 0x3E, 0xB7  # ELF machine types
 IMAGE = "ami-760aaa0f"  # one that moto knows
@@ -45,7 +45,7 @@ class UnitsTest(unittest.TestCase):
     def test_rootRunsNothingThatEtcdsUserCanChange(self) -> None:
         units = {path.relative_to(SCRIPTS / "node"): path.read_text() for path in (SCRIPTS / "node").rglob("*.*") if path.is_file()}
         as_root = {str(name) for name, text in units.items() if "[Service]" in text and "\nUser=etcd\n" not in text}
-        self.assertEqual({"etcd-gateway-restart.service", "etcd-aws-certificates.service", "etcd-aws-renew.service", "etcd-aws-archive.service", "etcd-aws-copies.service"}, as_root)
+        self.assertEqual({"etcd-gateway-restart.service", "etcd-aws-certificates.service", "etcd-aws-renew.service", "etcd-aws-archive.service", "etcd-aws-copies.service", "etcd-aws-metadata.service"}, as_root)
         self.assertNotRegex(units[Path("etcd-gateway-restart.service")], "Environment|/var/|/run/|/etc/")
         for name, text in units.items():
             self.assertNotRegex(text, r"(?m)^Exec\w*=[-@:]*[+!]", str(name))

@@ -13,7 +13,7 @@ import pytest
 
 from emulators.first_boot import Account, bundle_with_java
 from emulators.machine_image import BUNDLE
-from nodes import Machine, new_volume
+from nodes import METADATA_ADDRESS, Machine, new_volume
 from runbooks import block
 from support import SCRIPTS, run, wait_until
 from test_templates import Template
@@ -62,6 +62,7 @@ class FirstBootTest(unittest.TestCase):
         wait_until(lambda: "OK" in node.try_run("bash", "-ec", put), "etcd accepts a write")
         wait_until(account.snapshots, "the first snapshot is in the bucket")
         self.assertEqual([], account.reasons_on_console(node))
+        self.assertIn("curl: (7)", node.try_run("runuser", "-u", "nobody", "--", "curl", "-sS", METADATA_ADDRESS))
 
     def assert_fails(self, account: Account, node: Machine, reason: str) -> None:
         self.assertEqual([(node.instance, "FAILURE")], account.signals)

@@ -49,6 +49,7 @@ CHANGES: list[tuple[dict[str, Any], dict[str, str]]] = [
     ),
     ({"backup_version_days": 30}, {"SnapshotVersionDays": "30"}),
     ({"restore_from": "s3://old/etcd", "restore_accept_data_loss": True}, {"RestoreFrom": "s3://old/etcd", "RestoreAcceptDataLoss": "yes"}),
+    ({"metadata_users": ["cwagent", "1000"]}, {"MetadataUsers": "cwagent,1000"}),
     ({"session_manager": False}, {"AdminAccess": "none"}),
     ({"alarm_email": "ops@example.com", "alarm_topic_arn": TOPIC}, {"AlarmEmail": "ops@example.com", "AlarmTopicArn": TOPIC}),
     # The same apply creates this group, so the plan does not know its id. Pair fills it in.

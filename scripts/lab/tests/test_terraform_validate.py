@@ -42,6 +42,7 @@ WRONG: dict[str, dict[str, Any]] = {
     "are reserved": {"tags": {"etcd-aws:cluster-id": ""}},
     "architecture must be": {"architecture": "x86_64"},
     "data_volume requires": {"data_volume": {"iops": 16000}},
+    "metadata_users must be": {"metadata_users": ["a b"]},
     "restore_from must be": {"restore_from": "s3://bucket/etcd/"},
     "alarm_email must be": {"alarm_email": "ops"},
     "earlier_backup.bucket must be": {"earlier_backup": {"bucket": "s3://bucket/etcd", "is_copied": False}},

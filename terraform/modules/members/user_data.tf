@@ -11,6 +11,7 @@ locals {
       ["--data-device", "auto"],
       ["--tls-authority", "secretsmanager:${aws_secretsmanager_secret.authority.arn}"],
       ["--metrics"],
+      ["--set", "METADATA_USERS=${join(",", concat(["root", "etcd"], var.metadata_users))}"],
       ["--audit-log", aws_cloudwatch_log_group.audit.name],
       ["--set", "AUDIT_LOG_COPY=${module.backup.log_group}"],
       ["--set", "ETCD_AWS_SNAPSHOT_LOCATION=s3://${module.backup.bucket}"],

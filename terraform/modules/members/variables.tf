@@ -149,6 +149,18 @@ variable "session_manager" {
   nullable    = false
 }
 
+variable "metadata_users" {
+  description = "Further Linux users that may reach the metadata service on the members, as names or ids. They get the members' role, and so all of etcd's data. Root and etcd always may."
+  type        = list(string)
+  default     = []
+  nullable    = false
+
+  validation {
+    condition     = alltrue([for user in var.metadata_users : can(regex("^([A-Za-z_][A-Za-z0-9_.-]*|[0-9]{1,9})$", user))])
+    error_message = "metadata_users must be names or ids of Linux users."
+  }
+}
+
 variable "kms_key_arns" {
   description = "Your own KMS keys for the volumes, the backup and the TLS secrets. Without one for the backup, the module creates one. The key for the volumes must allow the service-linked role of Auto Scaling, or no instance starts. After a change, keep the old keys enabled, because older files still need them."
   type        = object({ volumes = optional(string), backup = optional(string), tls = optional(string) })

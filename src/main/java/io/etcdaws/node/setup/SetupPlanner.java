@@ -7,6 +7,7 @@ import io.etcdaws.node.Machine.Access;
 import io.etcdaws.node.StoredSetupOptions;
 import io.etcdaws.node.rules.setup.EtcdRestartKind;
 import io.etcdaws.node.rules.setup.KeyCopies;
+import io.etcdaws.node.rules.setup.MetadataGuard;
 import io.etcdaws.node.rules.setup.NodePaths;
 import io.etcdaws.node.rules.setup.ProxyForwarder;
 import io.etcdaws.node.rules.setup.SettingsFiles;
@@ -163,6 +164,9 @@ public record SetupPlanner(SetupHost host, SetupOptions options, boolean takenOv
             boolean secret = settings.getKey().equals(NodePaths.ETCD_SETTINGS)
                     && settings.getValue().contains("@");
             files.add(File.of(host, settings.getKey(), settings.getValue(), secret ? Access.FOR_ETCD : Access.PUBLIC));
+        }
+        if (options.setting(MetadataGuard.SETTING).isPresent() || Files.exists(host.path(MetadataGuard.FILE))) {
+            files.add(File.of(host, MetadataGuard.FILE, MetadataGuard.fileFor(options), Access.PUBLIC));
         }
         if (!copies.isEmpty() || Files.exists(host.path(KeyCopies.LIST))) {
             files.add(File.of(

@@ -6,6 +6,7 @@ import io.etcdaws.node.ProgramRunner;
 import io.etcdaws.node.certificates.KeyCopier;
 import io.etcdaws.node.rules.certificates.PkiFile;
 import io.etcdaws.node.rules.setup.KeyCopies;
+import io.etcdaws.node.rules.setup.MetadataGuard;
 import io.etcdaws.node.rules.setup.NodePaths;
 import io.etcdaws.node.rules.setup.SetupOptions;
 import io.etcdaws.node.rules.setup.SystemdUnits;
@@ -235,6 +236,12 @@ public final class SetupStepBuilder {
         systemd.enable(plan.units().enabled(), undoLog);
         if (!options.starts()) {
             return;
+        }
+        if (changed.contains(MetadataGuard.FILE)) {
+            // This waits for the rules, so that a node without them does not get etcd's data.
+            SetupUndoLog.Reversal restart = () -> systemd.require("restart", MetadataGuard.UNIT);
+            undoLog.afterwards(restart);
+            restart.run();
         }
         if (!options.isProxy() && systemd.etcdProcess() == 0) {
             undoLog.giveUp(); // This node may now join the cluster, whose quorum then counts on it.

@@ -74,6 +74,10 @@ public final class SetupOptionsValidator {
                         !options.wantsMetrics() || MetricsUrl.among(urls).isPresent(),
                         "--metrics requires an http:// URL in " + MetricsUrl.VARIABLE
                                 + ". Leave it out, or add such a URL with --etcd-set"));
+        options.setting(MetadataGuard.SETTING)
+                .ifPresent(users -> require(
+                        users.matches(MetadataGuard.USERS),
+                        MetadataGuard.SETTING + " must be names or ids of users, separated by commas, not " + users));
         options.value("--signal")
                 .ifPresent(signal -> require(signal.contains("/"), "--signal must be STACK/RESOURCE, not " + signal));
     }

@@ -35,6 +35,7 @@ public record SystemdUnits(List<String> copied, List<String> enabled, List<Strin
         addIf(options.wantsMetrics(), enabled, "etcd-aws-metrics.timer");
         addIf(tls.isOn(), enabled, "etcd-aws-certificates.timer");
         addIf(options.auditLog().isPresent(), enabled, "etcd-aws-audit.service");
+        addIf(options.setting(MetadataGuard.SETTING).isPresent(), enabled, MetadataGuard.UNIT);
         return new SystemdUnits(List.copyOf(copied), List.copyOf(enabled), List.copyOf(disabled));
     }
 

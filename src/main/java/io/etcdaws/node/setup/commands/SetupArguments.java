@@ -68,7 +68,7 @@ public final class SetupArguments {
                     "--set",
                     "KEY=VALUE",
                     "A line for /etc/etcd-aws/etcd-aws.env, such as ETCD_AWS_LOG_FORMAT=json. Repeatable. An empty"
-                            + " VALUE removes the line."),
+                            + " VALUE removes the line. METADATA_USERS=root,etcd keeps all other users from the instance's role; add the users that need it."),
             text(
                     "--etcd-set",
                     "KEY=VALUE",
