@@ -13,12 +13,11 @@ from pathlib import Path
 from werkzeug import Request, Response
 
 from server import listen, serve
-from support import ROOT, run, write
+from support import run, write
 
 INSTANCE = "i-00000004"
-VERSION = re.findall(r"<version>(.*)</version>", (ROOT / "pom.xml").read_text())[0]
 STAND_INS = {
-    "apt-get": "touch etcd-aws_${VERSION}_all.deb etcd-aws-${VERSION}.noarch.rpm",
+    "apt-get": "touch etcd-aws.deb etcd-aws.rpm",
     "etcd-aws": 'echo "$*"; exit $SETUP_CODE',
     "curl": f'echo "$*" >>"$TMPDIR/arguments"; exec {shutil.which("curl")} "$@"',
 }
@@ -59,7 +58,7 @@ class UserDataRun:
         script = re.sub(r"https://(\S+)\.s3\.[a-z0-9-]+\.amazonaws\.com", r"<url>/\1", user_data)
         script = re.sub(r"https?://[^/]+", "<url>", script).replace("<url>", self.url)
         script = re.sub(r"(?<=[ >])/(opt|dev/console)", rf"{self.root}/\1", script).replace("--retry 5", "--retry 0")
-        environment = {"PATH": f"{self.root}/bin:{os.environ['PATH']}", "TMPDIR": str(self.root), "VERSION": VERSION} | variables
+        environment = {"PATH": f"{self.root}/bin:{os.environ['PATH']}", "TMPDIR": str(self.root)} | variables
         said = run("env", "-i", *(f"{name}={value}" for name, value in environment.items()), "bash", "-c", script, code=code)
         arguments = (self.root / "arguments").read_text()
         shown = [secret[:20] for secret in (METADATA_TOKEN, SECRET_KEY, SESSION_TOKEN) if secret in arguments]

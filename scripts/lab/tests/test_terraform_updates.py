@@ -117,6 +117,7 @@ class UpdatesTest(DirectoryTest):
 
     def upgrade_from_release(self) -> None:
         begin_with("590dd1c4", self.example, self.directory)
+        self.assertIn("set earlier_backup", " ".join(self.example.shell("tofu plan -refresh=false -var deletion_protection=false", code=1).split()))
         take_upgrade_steps(self.example)
         self.released_bucket = self.example.resource(RELEASED_BUCKET)["bucket"]
         self.released_arns = [self.example.resource(address)["arn"] for address in (GROUP, *SECRETS)]

@@ -117,13 +117,17 @@ locals {
 
 resource "aws_iam_role" "node" {
   name_prefix = "${var.name}-member-"
-  description = "Members of the etcd cluster ${var.name}"
+  description = "Members of the etcd cluster ${var.name}, ${local.role_remark}"
   assume_role_policy = jsonencode({
     Version   = "2012-10-17"
     Statement = [{ Effect = "Allow", Principal = { Service = "ec2.amazonaws.com" }, Action = "sts:AssumeRole" }]
   })
   permissions_boundary = var.permissions_boundary_arn
   tags                 = local.tags
+
+  lifecycle {
+    ignore_changes = [description] # terraform_data.upgraded reads it
+  }
 }
 
 resource "aws_iam_role_policy_attachment" "extra" {

@@ -62,9 +62,30 @@ resource "terraform_data" "baseline" {
       error_message = <<-TEXT
         deletion_protection refuses this plan, because it replaces the cluster's group, security group, backup or secrets.
         Undo the change that causes this, such as another name or vpc_id.
-        If you have upgraded the module from 0.9.0 or earlier, set earlier_backup: see docs/upgrade-notes.md.
         To give the cluster up, first apply deletion_protection = false without that change.
         If you have changed nothing, see "If the plan is refused" in docs/terraform.md.
+      TEXT
+    }
+  }
+}
+
+locals {
+  role_remark = "whose backup outlives it"
+}
+
+# Without earlier_backup, the first plan for a cluster of 0.9.0 or earlier would begin a new backup. Only the role of such a cluster
+# lacks the remark. This check does not depend on deletion_protection.
+resource "terraform_data" "upgraded" {
+  input = plantimestamp()
+
+  lifecycle {
+    ignore_changes = [input]
+
+    postcondition {
+      condition     = self.input != plantimestamp() || var.earlier_backup != null || endswith(aws_iam_role.node.description, local.role_remark)
+      error_message = <<-TEXT
+        This plan would give the cluster a new, empty backup, because the module was upgraded from 0.9.0 or earlier.
+        To keep the backup, set earlier_backup: see docs/upgrade-notes.md.
       TEXT
     }
   }
