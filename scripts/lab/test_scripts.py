@@ -301,6 +301,20 @@ class StackTest(DirectoryTest):
         self.assertNotIn("download", self.calls.read_text())  # the stack keeps its etcd
         self.assertEqual(told | {"BundleSha256": SUM}, self.given("etcd"))
 
+    def test_anUpdateKeepsAnEtcdThatIsOlderThanTheDefault(self) -> None:
+        self.create_buckets()
+        older = "etcd-v3.6.18-linux-amd64.tar.gz"
+        checksum = self.release(older)
+        deploy = ["deploy", "stack", "etcd", self.etcd_template(), "--yes", "--upload", "s3://here/a", "--bundle"]
+        etcd = ["--parameter", f"EtcdUrl=https://example.com/{older}", "--parameter", f"EtcdSha256={checksum}"]
+        self.script(*deploy, archive(self.directory / "old.tar.gz", "etcd-aws/LICENSE", b"old"), *etcd)
+        self.release(ETCD_ARCHIVE)
+        self.calls.write_text("")
+        self.script(*deploy, bundle := archive(self.directory / "new.tar.gz", "etcd-aws/LICENSE", b"new"))
+        told = self.given("etcd")
+        self.assertEqual((sha256(bundle), checksum), (told["BundleSha256"], told["EtcdSha256"]))
+        self.assertNotIn(ETCD_ARCHIVE, self.calls.read_text())
+
     def test_theNewestImageIsLookedUpOnceAndThenOnlyIfAskedFor(self) -> None:
         deploy = ["deploy", "stack", "etcd", self.small_template("image", "ImageId", Architecture="arm64"), "--yes"]
         (self.answers / "describe-images").write_text("printf 'arm64\\t/dev/xvda\\n'\nexit\n")

@@ -10,7 +10,7 @@ from werkzeug import Request, Response
 
 from emulators.account_server import ACCOUNT
 from emulators.cluster import SecureCluster
-from emulators.machine_image import etcd_release
+from emulators.machine_image import ETCD_ARCHIVE, etcd_release
 from emulators.report_targets import SIGNALLED
 from emulators.stack_server import Stack
 from nodes import AWS_ADDRESS, SUBNET, Machine
@@ -85,7 +85,7 @@ class Members(SecureCluster):
     def setup_of(self, rendering: Rendering) -> str:
         """The image has the package and etcd, and no second disk. test_cloud_init.py covers those steps."""
         setup = "".join(rendering.user_data().rpartition("etcd-aws setup ")[1:]).strip().replace("--data-device auto", "")
-        setup = re.sub(r"--etcd \S+ --etcd-sha256 \S+", " ".join(etcd_release(ETCD_OF_NEW_STACKS).setup_options()), setup)
+        setup = re.sub(r"--etcd \S+ --etcd-sha256 \S+", " ".join(etcd_release(self.etcd).setup_options()), setup)
         return setup + "".join(f" --set {each}" for each in (f"AWS_ENDPOINT_URL={ROLE_URL}", "ETCD_AWS_CHANGES_INTERVAL=1s", *self.settings))
 
     def launch(self, size: int, signal: str = "SUCCESS") -> str:
@@ -101,6 +101,8 @@ class Members(SecureCluster):
     def run_setup(self, nodes: list[Machine], signal: str = "SUCCESS") -> str:
         self.signals.clear()
         for node in nodes:
+            if self.etcd != ETCD_OF_NEW_STACKS:
+                node.put(etcd_release(self.etcd).archive, ETCD_ARCHIVE)
             node.environment["AWS_ENDPOINT_URL"] = ROLE_URL
             node.run("systemctl", "set-environment", f"AWS_ENDPOINT_URL={ROLE_URL}")
         processes = [node.start("bash", "-ec", self.setup) for node in nodes]

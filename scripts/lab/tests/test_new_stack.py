@@ -6,7 +6,14 @@ import pytest
 
 from emulators.operator_machine import OperatorTest
 from emulators.stack_members import Members
-from support import LAUNCHER_SETTINGS, PATIENCE_SECONDS, SCRIPTS, run, wait_until
+from support import (
+    ETCD_OF_NEW_STACKS,
+    LAUNCHER_SETTINGS,
+    PATIENCE_SECONDS,
+    SCRIPTS,
+    run,
+    wait_until,
+)
 
 pytestmark = [pytest.mark.suite(name="machines-new-stack"), pytest.mark.machines]
 
@@ -39,13 +46,14 @@ class NewStackTest(OperatorTest):
         wait_until(lambda: self.changes_with(members.bucket, revision), "the write is recorded")
         return revision
 
-    def test_aNewStackServesTheDataOfADestroyedOneAndNeverGoesBackToIt(self) -> None:
-        with Members("member", size=1) as members:
+    def test_aNewStackServesTheDataOfADestroyedOneWithEtcd36AndNeverGoesBackToIt(self) -> None:
+        with Members("member", etcd="ETCD_36", size=1) as members:
             self.deploy(members, 1)
             revision, old = self.write(members, "old"), members.bucket
             options = re.findall(r"scripts/deploy .*(--restore-from) (\S+)", self.destroy(members))[-1]
             before = self.files(old)
 
+            members.etcd = ETCD_OF_NEW_STACKS
             said = self.deploy(members, 3, *options)
             self.assertRegex(said, rf"(?s)last moment: \S+, revision {revision}( at least)?\n.*CREATE stack.*new certificates")
             self.assertEqual(1, said.count("serves the restored data"))

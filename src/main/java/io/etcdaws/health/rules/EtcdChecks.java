@@ -172,10 +172,14 @@ record EtcdChecks(HealthCheckInput input, Observation seen, Facts facts) {
             results.add(unknownWithoutEtcd(HealthCheckName.VERSIONS));
         }
         // No warning: distributions ship older releases for years, and their clusters are healthy.
-        String remark = versions.stream().allMatch(RecommendedEtcdReleases::include)
-                ? ""
-                : ". Newer releases protect data and permissions better; see "
-                        + ManualPage.UPGRADES.section("etcd versions");
+        String remark = "";
+        if (!versions.stream().allMatch(RecommendedEtcdReleases::include)) {
+            remark = ". Newer releases protect data and permissions better; see "
+                    + ManualPage.UPGRADES.section("etcd versions");
+        } else if (!versions.stream().allMatch(it -> EtcdVersion.parse(it).atLeast(3, 7))) {
+            remark = ". Before 3.7, one transaction can split the members' data; see "
+                    + ManualPage.UPGRADES.section("etcd versions");
+        }
         results.add(passed(HealthCheckName.VERSIONS, "etcd " + String.join(", ", versions) + remark));
         return results;
     }

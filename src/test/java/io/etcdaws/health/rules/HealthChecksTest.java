@@ -382,14 +382,14 @@ class HealthChecksTest {
     @CsvSource({
         "3.4.38, true",
         "3.5.36, true",
-        "3.5.37, false",
+        "3.5.37, true",
         "3.6.17, true",
-        "3.6.18, false",
+        "3.6.18, true",
         "3.7.4, true",
         "3.7.5, false",
         "3.8.0, false"
     })
-    void aReleaseWithoutTheKnownFixesPassesWithARemark(String version, boolean remarked) {
+    void aReleaseWithAKnownFaultPassesWithARemark(String version, boolean remarked) {
         HealthCheckResult check =
                 checks(Scene.running("a", "a leader version " + version).data("member 1 of c1")).stream()
                         .filter(it -> it.name() == HealthCheckName.VERSIONS)
