@@ -178,7 +178,7 @@ class Machine:
         enter_cgroups = "".join(f"echo $$ >{cgroup}/cgroup.procs; " for cgroup in self.cgroups)
         command = ["systemd-nspawn", "-q", "-D", str(self.root), "-b", "--register=no", "--keep-unit"]
         command += [f"--machine={self.namespace}", f"--hostname={self.instance}", f"--console={self.cloud.console}", "--kill-signal=SIGRTMIN+3"]
-        command += [f"--network-namespace-path=/run/netns/{self.namespace}"]
+        command += [f"--network-namespace-path=/run/netns/{self.namespace}", "--capability=CAP_NET_ADMIN"]  # as root on an instance has
         with open(self.directory / "console.log", "a") as console:
             in_cgroups = ["bash", "-c", enter_cgroups + 'exec "$@"', "bash", *command]
             self.process = subprocess.Popen(in_cgroups, stdin=subprocess.DEVNULL, stdout=console, stderr=console)

@@ -6,7 +6,7 @@ import pytest
 from werkzeug import Response
 
 from emulators.cluster import SecureCluster, await_state
-from nodes import AWS_URL, METADATA_ADDRESS, Machine, ip
+from nodes import AWS_URL, METADATA_ADDRESS, SUBNET, Machine, ip
 from runbooks import sections
 from support import ROOT, wait_until
 
@@ -61,6 +61,6 @@ class MetadataTest(unittest.TestCase):
     def lose_the_address_and_restart_networkd(self, node: Machine) -> None:
         """systemd-networkd deletes the rules and routes that it does not know."""
         addresses = f"Address={node.address}/24\nAddress=fd00:ec2::1/64\n"
-        node.write(f"[Match]\nName=eth0\n[Network]\n{addresses}[Route]\nDestination=169.254.169.0/24\n", "/etc/systemd/network/10-eth0.network")
+        node.write(f"[Match]\nName=eth0\n[Network]\nGateway={SUBNET}.254\n{addresses}[Route]\nDestination=169.254.169.0/24\n", "/etc/systemd/network/10-eth0.network")
         node.run("sh", "-ec", "ip -4 address flush eth0; systemctl restart systemd-networkd")
         wait_until(lambda: all(reaches(node, "root", way) for way in WAYS), "the network is back")

@@ -103,7 +103,10 @@ class AdvisedCommandsTest {
             mistake = Optional.of("it names no command");
         } else if (words.get(0).equals("setup")) {
             // With --again, setup adds the stored options before it checks them.
-            mistake = SetupOptionsValidator.first(SetupOptionsReader.of(words.subList(2, words.size())));
+            mistake = SetupOptionsValidator.first(SetupOptionsReader.of(words.stream()
+                    .skip(1)
+                    .filter(it -> !it.equals(SetupOptionsReader.AGAIN))
+                    .toList()));
         }
         if (mistake.isPresent()) {
             throw new UsageException(mistake.get());

@@ -100,7 +100,7 @@ public record SettingChanges(Map<String, String> before, Map<String, String> aft
 
     /** The value without its secrets. The name of a file is none, and etcd's option for tokens only names files. */
     public static String shown(String name, String value) {
-        if (name.matches(".*_FILE|ETCD_AUTH_TOKEN")) {
+        if (name.matches(".*_FILE|ETCD_AUTH_TOKEN|" + MetadataGuard.SETTING)) {
             return value;
         }
         boolean secret =

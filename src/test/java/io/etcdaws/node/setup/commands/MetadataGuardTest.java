@@ -34,7 +34,7 @@ class MetadataGuardTest {
         setup.succeeds("--no-tls");
         assertFalse(host.calls.toString().contains(MetadataGuard.UNIT));
 
-        setup.succeeds("--again" + SET + "root,etcd,1000");
+        assertTrue(setup.succeeds("--again" + SET + "root,etcd,1000").contains("set METADATA_USERS to root,etcd,1000"));
         assertEquals("METADATA_USERS=root,etcd,1000\n", host.read(MetadataGuard.FILE));
         assertEquals(List.of(RESTART), host.calls(RESTART));
         assertTrue(host.calls("systemctl -q enable").toString().contains(MetadataGuard.UNIT));
