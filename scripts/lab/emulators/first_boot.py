@@ -39,10 +39,10 @@ locale: false # it only takes time
 """
 # Stands for the update that a system starts at its first boot. It ends 10 s after the user data has unpacked its packages.
 HOLD_LOCK = """#!/usr/bin/python3
-import fcntl, os, sys, time
+import fcntl, glob, os, sys, time
 with open(sys.argv[1], "w") as lock:
     fcntl.lockf(lock, fcntl.LOCK_EX)
-    while not os.path.exists("/opt/etcd-aws/scripts/node/restore"):
+    while not glob.glob("/opt/etcd-aws/*.deb"):
         time.sleep(0.1)
     time.sleep(10)
     print("installed while the lock was held:", os.path.exists("/usr/bin/etcd-aws"))

@@ -5,7 +5,7 @@
 # The launch templates depend on these.
 readonly REPLACING_PARAMETERS=(
     AdminAccess Alarms Architecture AutomaticRecovery BundleUrl ClientSecurityGroupId ClusterToken DataVolumeIops DataVolumeSize
-    DataVolumesOnTermination DatabaseQuota DeletionProtection DnsName EtcdUrl ImageId InstanceType KeyName LoadBalancer MetadataUsers
+    DataVolumesOnTermination DatabaseQuota DnsName EtcdUrl ImageId InstanceType KeyName LoadBalancer MetadataUsers
     MonitoringSecurityGroupId PeersGroupName RestoreAcceptDataLoss RestoreFrom Settings Snapshots SshSecurityGroupId StackFormat
     SystemVolumeSize Tls TlsAuthority TlsAuthoritySource TlsClientSecretArn VolumeKmsKeyArn
 )
