@@ -21,6 +21,10 @@ public final class EtcdExitErrorParser {
     private static final Pattern TEXT =
             Pattern.compile("\"(?:msg|error|environment-variable)\":\"((?:[^\"\\\\]++|\\\\.)*+)\"");
 
+    /** Such a line names a client's keys or user, and says nothing about this member. */
+    private static final Pattern OF_CLIENT = Pattern.compile(
+            "\\brequest \"|\"(?:request|request content|user|user-name)\":|authentication request| [EW] \\| auth: ");
+
     private static final Pattern SHADOWED = Pattern.compile("conflicting environment variable.*?\\b(ETCD_[A-Z0-9_]+)");
 
     private EtcdExitErrorParser() {}
@@ -40,7 +44,10 @@ public final class EtcdExitErrorParser {
                 .map(EtcdExitErrorParser::asQuote);
     }
 
-    static Stream<String> sinceServing(List<String> lines) {
+    /** Returns the lines since etcd last began to serve, without those about a client's request. */
+    static Stream<String> sinceServing(List<String> all) {
+        List<String> lines =
+                all.stream().filter(OF_CLIENT.asPredicate().negate()).toList();
         int served = IntStream.range(0, lines.size())
                 .filter(at -> lines.get(at).contains("ready to serve client requests"))
                 .max()

@@ -25,7 +25,7 @@ public final class RepeatedErrorParser {
     private static final Pattern LEVEL = Pattern.compile("^\\{\"level\":\"(\\w+)\"");
 
     /** Help texts, stack traces, and the raft library of etcd before 3.5. */
-    private static final Pattern NO_MESSAGE = Pattern.compile("^\\s|^raft\\d|^goroutine |^\\S+\\(.*\\)$");
+    private static final Pattern NO_MESSAGE = Pattern.compile("^\\s|^raft\\d|^goroutine |^[^\\s(]++\\(.*\\)$");
 
     /** etcd also logs mere hints as warnings. */
     private static final Pattern FAILURE = Pattern.compile(

@@ -9,8 +9,11 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Reads the last lines that etcd has printed, from a file or else from systemd's journal. */
 public record EtcdLogTail(Optional<Path> file) {
@@ -19,6 +22,11 @@ public record EtcdLogTail(Optional<Path> file) {
 
     private static final int LINES = 300;
     private static final int BYTES = 256 * SizeLimitedReader.KIB;
+
+    /** A limit of bytes alone would allow millions of lines, or one that no pattern gets through. */
+    private static final int MOST_LINES = 10_000;
+
+    private static final int LONGEST_LINE = 4096;
 
     /** Empty if there are none, or this user may not read them. */
     public List<String> recentLines() {
@@ -47,13 +55,23 @@ public record EtcdLogTail(Optional<Path> file) {
         }
         try (InputStream in = Files.newInputStream(file)) {
             in.skipNBytes(Math.max(0, Files.size(file) - bytes));
-            return new String(in.readNBytes(bytes), StandardCharsets.UTF_8)
-                    .lines()
-                    .toList();
+            Deque<String> newest = new ArrayDeque<>();
+            linesOf(new String(in.readNBytes(bytes), StandardCharsets.UTF_8)).forEach(line -> {
+                newest.add(line);
+                if (newest.size() > MOST_LINES) {
+                    newest.remove();
+                }
+            });
+            return List.copyOf(newest);
         }
     }
 
-    private static List<String> fromJournal(int lines) throws IOException {
+    private static Stream<String> linesOf(String text) {
+        return text.lines().map(line -> line.substring(0, Math.min(line.length(), LONGEST_LINE)));
+    }
+
+    /** Reads backwards, because systemd before 254 would otherwise give the oldest lines since that time. */
+    static List<String> fromJournal(int lines, String... options) throws IOException {
         ProcessBuilder journalctl = new ProcessBuilder(
                 "journalctl",
                 "--unit=etcd",
@@ -62,11 +80,14 @@ public record EtcdLogTail(Optional<Path> file) {
                 "--identifier=(etcd)",
                 "--since=-" + RECENT.toSeconds() + "s",
                 "--lines=" + lines,
+                "--reverse",
                 "--output=cat",
                 "--quiet");
-        return ChildProcess.run(journalctl, Duration.ofSeconds(5), "Check systemd-journald")
-                .output()
-                .lines()
-                .toList();
+        journalctl.command().addAll(List.of(options));
+        String output = ChildProcess.run(journalctl, Duration.ofSeconds(5), "Check systemd-journald")
+                .output();
+        Deque<String> newest = new ArrayDeque<>();
+        linesOf(output).limit(MOST_LINES).forEach(newest::addFirst);
+        return List.copyOf(newest);
     }
 }

@@ -9,6 +9,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The messages are those of real etcd 3.4 and 3.6. */
 class RepeatedErrorParserTest {
@@ -65,6 +66,26 @@ class RepeatedErrorParserTest {
             """)
     void hintsAndTheErrorThatEndsEtcdAreLeftOut(String line, String expected) {
         assertEquals(Optional.ofNullable(expected), in(line, line));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "2027-01-04 14:24:02.888725 W | etcdserver: failed to apply request \"header:<ID:7 > put:<key:\\\"/secret\\\" lease:4660 >\" with response \"\" took (8.162µs) to execute, err is lease not found",
+                "2027-01-04 14:24:02.254356 E | etcdserver: invalid authentication request to user secret was issued",
+                "{\"level\":\"warn\",\"msg\":\"failed to apply request\",\"request\":\"put:<key:\\\"ready to serve client requests\\\" >\",\"response\":\"\",\"error\":\"lease not found\"}",
+                "{\"level\":\"warn\",\"msg\":\"invalid authentication was requested\",\"user\":\"secret\",\"error\":\"auth: authentication failed, invalid user ID or password\"}"
+            })
+    void aLineAboutAClientsRequestIsNeverQuotedAndHidesNoCause(String line) {
+        assertEquals(Optional.empty(), in(line, line));
+        assertEquals(Optional.of(FULL_TEXT), in(FULL, FULL, line, line, line));
+    }
+
+    @Test
+    void aPeersRequestIsStillQuoted() {
+        String line = "2027-01-04 14:23:59.972741 E | rafthttp: request cluster ID mismatch (got a1 want b2)";
+
+        assertEquals(Optional.of("request cluster ID mismatch (got a1 want b2)"), in(line, line));
     }
 
     @Test

@@ -17,6 +17,7 @@ import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.composer.Composer;
 import org.yaml.snakeyaml.error.MarkedYAMLException;
 import org.yaml.snakeyaml.error.YAMLException;
+import org.yaml.snakeyaml.events.Event;
 import org.yaml.snakeyaml.nodes.MappingNode;
 import org.yaml.snakeyaml.nodes.Node;
 import org.yaml.snakeyaml.nodes.NodeId;
@@ -37,6 +38,9 @@ import org.yaml.snakeyaml.scanner.ScannerImpl;
 public final class EtcdYaml {
     private static final int DEEPEST_NESTING = 20;
     private static final int MOST_ALIASES = 50;
+    private static final int MOST_ITEMS = 10_000;
+    private static final String TOO_LARGE = "it exceeds a limit: 1 MiB, also with its aliases replaced, " + MOST_ITEMS
+            + " items, " + DEEPEST_NESTING + " levels or " + MOST_ALIASES + " aliases";
     private static final Tag PLAIN = new Tag("!plain");
     private static final Pattern INTEGER =
             Pattern.compile("(?i)([-+]?)(?:0x([0-9a-f]+)|0b([01]+)|0o?([0-7]+)|([0-9]+))");
@@ -45,6 +49,8 @@ public final class EtcdYaml {
 
     /** Each mapping is merged once, however many aliases it has. */
     private final IdentityHashMap<Node, Map<String, Node>> mappings = new IdentityHashMap<>();
+
+    private long characters;
 
     static {
         // JSON may escape a slash. etcd accepts that, but YAML 1.1 does not.
@@ -78,14 +84,31 @@ public final class EtcdYaml {
         try {
             // etcd accepts tabs between words, as in JSON, but SnakeYAML does not.
             StreamReader reader = new StreamReader(text.replace('\t', ' '));
-            Composer documents = new Composer(new ParserImpl(reader, limits), new PlainResolver(), limits);
+            Composer documents = new Composer(new CountingParser(reader, limits), new PlainResolver(), limits);
             return documents.checkNode() ? Optional.of(documents.getNode()) : Optional.empty();
         } catch (MarkedYAMLException e) {
             throw new IllegalArgumentException("line " + (e.getProblemMark().getLine() + 1) + " is not valid YAML", e);
         } catch (ReaderException e) {
             throw new IllegalArgumentException("it has control characters, or is UTF-16. Save it as text in UTF-8", e);
         } catch (YAMLException e) {
-            throw new IllegalArgumentException("it is too large, too deep, or has too many aliases", e);
+            throw new IllegalArgumentException(TOO_LARGE, e);
+        }
+    }
+
+    /** The library limits the text, but not the number of objects that it becomes. */
+    private static final class CountingParser extends ParserImpl {
+        private int items;
+
+        CountingParser(StreamReader reader, LoaderOptions limits) {
+            super(reader, limits);
+        }
+
+        @Override
+        public Event getEvent() {
+            if (++items > MOST_ITEMS) {
+                throw new IllegalArgumentException(TOO_LARGE);
+            }
+            return super.getEvent();
         }
     }
 
@@ -101,7 +124,7 @@ public final class EtcdYaml {
         Map<String, String> values = new TreeMap<>();
         inLowerCase(document).forEach((key, value) -> {
             if (value instanceof MappingNode) {
-                inLowerCase(value).forEach((inner, node) -> values.put(key + "." + inner, textOf(node)));
+                inLowerCase(value).forEach((inner, node) -> values.put(counted(key + ".") + inner, textOf(node)));
             } else {
                 values.put(key, textOf(value));
             }
@@ -144,10 +167,21 @@ public final class EtcdYaml {
         return entries;
     }
 
-    private static String textOf(Node node) {
+    private String textOf(Node node) {
         return node instanceof SequenceNode list
-                ? list.getValue().stream().map(EtcdYaml::textOfItem).collect(Collectors.joining(","))
-                : textOfItem(node);
+                ? list.getValue().stream()
+                        .map(item -> counted(textOfItem(item)))
+                        .collect(Collectors.joining(","))
+                : counted(textOfItem(node));
+    }
+
+    /** Each use of an alias counts again. */
+    private String counted(String text) {
+        characters += text.length();
+        if (characters > SizeLimitedReader.MIB) {
+            throw new IllegalArgumentException(TOO_LARGE);
+        }
+        return text;
     }
 
     /** No option with a flag has a deeper value. */

@@ -70,8 +70,13 @@ class EtcdYamlTest {
         for (String text : List.of(
                 "a: b\n".repeat(300_000),
                 "a: " + "[".repeat(10_000) + "]".repeat(10_000),
-                "a: &x [b]\nc: [" + "*x, ".repeat(100) + "]")) {
-            assertEquals("it is too large, too deep, or has too many aliases", refusal(text));
+                "a: &x [b]\nc: [" + "*x, ".repeat(100) + "]",
+                "a: [" + "b,".repeat(500_000) + "]",
+                "a: &x " + "b".repeat(500_000) + "\nc: [" + "*x, ".repeat(1000) + "]",
+                "? " + "k".repeat(500_000) + "\n: {a: 1, b: 2, c: 3}")) {
+            assertEquals(
+                    "it exceeds a limit: 1 MiB, also with its aliases replaced, 10000 items, 20 levels or 50 aliases",
+                    refusal(text));
         }
     }
 
