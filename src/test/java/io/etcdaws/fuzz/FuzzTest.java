@@ -52,7 +52,7 @@ final class FuzzTest {
     private static String classPath() {
         return Stream.of(System.getProperty("java.class.path").split(":"))
                 .filter(entry ->
-                        entry.matches(".*(classes/?|(bcprov|jazzer|junit|opentest4j|pekko-actor_|scala)[^/]*jar)"))
+                        entry.matches(".*(classes/?|(bcp|bcutil|jazzer|junit|opentest4j|pekko-actor_|scala)[^/]*jar)"))
                 .collect(Collectors.joining(":"));
     }
 }

@@ -88,7 +88,7 @@ public enum Guard {
     LATE_CHANGES_PROVE_NO_TIME("backup.rules.ChangeFileTimeBounds", "wasWatched", Permits.TRUE),
     A_PAUSED_RECORDER_PROVES_NO_TIME("backup.rules.ChangeFileTimeBounds", "keptUp", Permits.TRUE),
     A_TIME_NEEDS_BOTH_CLOCKS("backup.rules.StoreClockReading", "agreesWith", Permits.TRUE),
-    VERDICT_STAYS_WITH_THE_DATA("backup.rules.restore.RestoreInventory", "differs", Permits.FALSE),
+    VERDICT_STAYS_WITH_THE_DATA("backup.rules.restore.RestoreInventory", "whyDiffers", Permits.EMPTY),
     RESTORE_TAKES_THE_CHANGES("backup.rules.restore.RestoreCandidateRanking", "takesChanges", Permits.FALSE),
     RESTORE_REFUSES_A_MISSING_FILE("backup.rules.restore.PointInTime", "isBeyond", Permits.FALSE),
     UNDO_SKIPS_NO_REVISION("backup.rules.ChangeFileName", "continues", Permits.TRUE),

@@ -224,8 +224,7 @@ public final class Simulation implements EtcdModel.Watcher {
             each(Invariant::over);
             return violation;
         } catch (RuntimeException e) {
-            // A failure of its seed, so that it can be shrunk and explained.
-            fail(new Violation("NothingCrashes", e + " at " + List.of(e.getStackTrace())));
+            crashed(e);
             return violation;
         } finally {
             aws.machines().forEach(machine -> List.copyOf(machine.programs).forEach(Program::die));
@@ -244,7 +243,14 @@ public final class Simulation implements EtcdModel.Watcher {
             event.accept(moments);
         } catch (Violation found) {
             fail(found);
+        } catch (RuntimeException e) {
+            crashed(e);
         }
+    }
+
+    /** A failure of its seed, so that it can be shrunk and explained. */
+    private void crashed(RuntimeException e) {
+        fail(new Violation("NothingCrashes", e + " at " + List.of(e.getStackTrace())));
     }
 
     /** Stores the first violation, because futures swallow exceptions. */

@@ -43,6 +43,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Forms a new cluster (rule {@code form-new-cluster} in docs/rules.md). All nodes that see the same group write the same list and
@@ -102,17 +103,15 @@ public record FormClusterRules(Observation observation, DecisionPolicy policy) {
 
     /** A founder need not wait for the group, because the tag has fixed the initial cluster. */
     private Optional<Decision> formAnnouncedCluster() {
-        return founders()
-                .flatMap(
-                        it -> it.findFounders()
-                                .map(this::form)
-                                .or(
-                                        () -> policy.bootstrap().overrulesTag()
-                                                ? Optional.empty()
-                                                : Optional.of(
-                                                        awaitAnnounced(
-                                                                it,
-                                                                "this instance is not one of its founders, or too few of them are left or known"))));
+        FounderRules rules = founders().orElse(null);
+        Optional<List<Entry>> found = founders().flatMap(FounderRules::findFounders);
+        if (rules == null || policy.bootstrap().overrulesTag() || (found.isPresent() && !rules.isLate())) {
+            return found.map(this::form);
+        }
+        String obstacle = found.isPresent()
+                ? "that was over an hour ago, so this founder may have lost its data with its root volume"
+                : "this instance is not one of its founders, or too few of them are left or known";
+        return Optional.of(awaitAnnounced(rules, obstacle));
     }
 
     private Decision awaitAnnounced(FounderRules founders, String obstacle) {
@@ -146,9 +145,11 @@ public record FormClusterRules(Observation observation, DecisionPolicy policy) {
                     RULE.because("nodes are forming different clusters", evidence)));
         }
         List<Member> members = forming.get(0).members();
-        boolean listed = members.stream()
-                .anyMatch(member -> OwnMemberFinder.isAwaited(member, observation)
-                        && founders().stream().allMatch(it -> it.mayStartAs(member)));
+        // A cluster that cannot form must not get into the tag.
+        boolean listed = (founders().isPresent() || canForm(members, observation))
+                && members.stream()
+                        .anyMatch(member -> OwnMemberFinder.isAwaited(member, observation)
+                                && founders().stream().allMatch(it -> it.mayStartAs(member)));
         if (listed && !observation.group().isQuiet(observation.peers())) {
             // An instance that does not answer may have had a quorum with a vote of this node.
             return Optional.empty();
@@ -258,9 +259,7 @@ public record FormClusterRules(Observation observation, DecisionPolicy policy) {
      * has given up another one.
      */
     private Optional<Decision> waitForFirstRestore() {
-        if (policy.bootstrap().restoreFrom().isEmpty()
-                || tags().predecessor().isPresent()
-                || tags().overruledCluster().isPresent()) {
+        if (tags().predecessor().isPresent() || tags().overruledCluster().isPresent()) {
             return Optional.empty();
         }
         return policy.bootstrap()
@@ -296,8 +295,8 @@ public record FormClusterRules(Observation observation, DecisionPolicy policy) {
     }
 
     private Decision awaitMember(String cluster, String evidence) {
-        return awaitMember(
-                cluster, RULE.because("the group has had a cluster, but none of its members answers", evidence));
+        String why = "the group has had a cluster, but none of its members answers";
+        return awaitMember(cluster, RULE.because(why, evidence));
     }
 
     private Decision awaitMember(String cluster, DecisionReason reason) {
@@ -319,12 +318,8 @@ public record FormClusterRules(Observation observation, DecisionPolicy policy) {
     }
 
     private Fix toReachAnotherNode() {
-        Instance other = observation
-                .otherInstances()
-                .filter(Instance::expected)
-                .findFirst()
-                .orElseThrow();
-        return NodeFaultAdvice.toBringBack(List.of(other), observation);
+        Stream<Instance> others = observation.otherInstances().filter(Instance::expected);
+        return NodeFaultAdvice.toBringBack(List.of(others.findFirst().orElseThrow()), observation);
     }
 
     private Optional<Decision> waitForUnknownPeers() {

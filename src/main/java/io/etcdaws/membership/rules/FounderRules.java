@@ -4,6 +4,7 @@ import io.etcdaws.membership.rules.initial.InitialClusterBuilder;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.DecisionPolicy;
+import io.etcdaws.model.EarlierStart;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.aws.InstanceId;
@@ -21,8 +22,8 @@ import java.util.stream.Stream;
  * Lets only its founders form a cluster that the group's tag announces, and each of them only once. Such a cluster may have served. A founder that
  * starts for the first time has never voted, so it cannot take a write back.
  *
- * <p>Limit: a founder can form the cluster again if the directory of its peers file is lost with its data. If its data directory is unknown, it can
- * also do that for {@link EarlierStart.Founding#RECENT}, because its etcd may not have started yet.
+ * <p>Limit: until the announcement is old, a founder that has lost its note with its data cannot be told from one that starts for the first time. If
+ * its data directory is unknown, it can also form the cluster again for {@link EarlierStart.Founding#RECENT}, because its etcd may not have started yet.
  */
 record FounderRules(ClusterTag announced, Observation observation, DecisionPolicy policy) {
     /** The founders are searched among the subsets of this many instances. */
@@ -30,15 +31,18 @@ record FounderRules(ClusterTag announced, Observation observation, DecisionPolic
 
     /** Returns whether etcd on this node may have voted in the announced cluster. */
     boolean mayHaveVoted() {
-        return observation
-                        .files()
-                        .earlier()
-                        .founding()
-                        .filter(it -> it.note().mayConcern(Optional.of(ClusterId.parseHex(announced.cluster()))))
+        Optional<EarlierStart.Founding> founding = observation.files().earlier().founding();
+        return founding.filter(it -> it.note().mayConcern(Optional.of(ClusterId.parseHex(announced.cluster()))))
                         .filter(it ->
                                 !it.untouched() || !(observation.dataDirectory().isEmpty() || it.recent()))
                         .isPresent()
                 && !hasNeverServed();
+    }
+
+    /** Returns whether this node has no note that would show its vote, and has had the time to lose one with its root volume. */
+    boolean isLate() {
+        return observation.group().founders().old()
+                && observation.files().earlier().founding().isEmpty();
     }
 
     /** Returns whether this node may start as this founder. An instance that only has its address may, if the cluster has no writes to lose. */

@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.etcdaws.model.aws.LifecycleTransition;
 import io.etcdaws.model.aws.LocalNode;
 import io.etcdaws.model.tag.FoundersTag;
+import io.etcdaws.platform.os.Threads;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
@@ -47,7 +48,9 @@ public final class AwsGroupActions implements GroupActions {
         return write(
                 node,
                 group,
-                List.of(tag(group, key, tag), tag(group, FoundersTag.keyBeside(key), founders.toString())));
+                List.of(
+                        tag(group, key, tag),
+                        tag(group, FoundersTag.keyBeside(key), founders.writtenAt(Threads.wallClock()))));
     }
 
     @Override

@@ -13,6 +13,7 @@ import io.etcdaws.model.tag.BackupLocationsTag;
 import io.etcdaws.model.tag.FoundersTag;
 import io.etcdaws.model.tag.OperatorPause;
 import io.etcdaws.platform.aws.AwsCallException.Kind;
+import io.etcdaws.platform.os.Threads;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -188,7 +189,7 @@ record GroupSearch(
                 weighted,
                 OperatorPause.in(tags),
                 BackupLocationsTag.in(tags, settings.group().clusterTagKey()),
-                FoundersTag.in(tags, settings.group().clusterTagKey()),
+                FoundersTag.in(tags, settings.group().clusterTagKey(), Threads.wallClock()),
                 ScalingGroup.TagKeys.in(tags, settings.group().clusterTagKey()),
                 group.suspendedProcesses().stream()
                         .flatMap(it -> ScalingProcess.named(it.processName()).stream())

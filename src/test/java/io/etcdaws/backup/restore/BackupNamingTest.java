@@ -148,7 +148,10 @@ class BackupNamingTest {
             lines.environment.put("ETCD_AWS_GROUP_CLUSTER_TAG", OWN);
             ExitCode code = lines.run("snapshot inspect --output json --from " + SmallBucket.URL);
             said = lines.errors() + lines.results();
-            assertEquals(code == ExitCode.DONE, said.contains("\"revision\": 23,"), said);
+            assertEquals(
+                    code == ExitCode.DONE,
+                    said.contains("\"revision\": 23,") && !said.contains("\"refusal\": {"),
+                    said);
             return code;
         }
         Node node = new Node(directory, way == Way.NEW_GROUP);

@@ -23,6 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("founders")
 class FoundersIT extends WholeProgramTest {
     private static final String TAG = "etcd-aws:cluster-id";
+    private static final String FOUNDERS = "etcd-aws:founders";
     private static final int REFUSED = ExitCode.REFUSED.code();
 
     /** All nodes decide before any etcd starts, as in a new group. */
@@ -86,6 +87,42 @@ class FoundersIT extends WholeProgramTest {
         LabGroup.awaitHealthy(List.of(withoutDirectory, withoutMember));
         assertEquals("", valueOn(withoutMember));
         assertEnds(REFUSED, "beside the group's cluster", group.node(2).run("--once"));
+    }
+
+    private static void letADayPass(LabGroup group) {
+        String list = group.cloud().tags().getOrDefault(FOUNDERS, "");
+        assertTrue(list.matches("at=\\d+ .+"), list);
+        long before = Long.parseLong(list.split("[= ]", 3)[1]) - 86_400;
+        group.cloud().tag(FOUNDERS, list.replaceFirst("\\d+", "" + before));
+    }
+
+    @Test
+    void foundersWithNewRootVolumesWaitForTheOneThatHasTheData() {
+        LabGroup group = groupOf(3);
+        group.nodes().forEach(LabNode::knowingItsData);
+        formAndWrite(group.nodes());
+        letADayPass(group);
+        group.nodes().forEach(LabNode::killEtcd);
+
+        for (LabNode node : group.nodes().subList(0, 2)) {
+            node.wipeData();
+            Processes.run("rm " + node.peersFile() + "*");
+            assertEnds(REFUSED, "may have lost its data with its root volume", assertFormsNothing(node));
+            assertFalse(Files.exists(node.peersFile()));
+        }
+        group.node(2).onceSucceeds();
+    }
+
+    @Test
+    void lateFoundersFormTheClusterWithTheOneThatHasAnnouncedIt() {
+        LabGroup group = groupOf(3);
+        group.nodes().forEach(LabNode::knowingItsData);
+        group.node(0).onceSucceeds();
+        letADayPass(group);
+
+        group.nodes().forEach(LabNode::decideAndStartEtcd);
+
+        LabGroup.awaitMembers(group.nodes());
     }
 
     @ParameterizedTest

@@ -16,6 +16,7 @@ import io.etcdaws.platform.aws.AwsCallException;
 import io.etcdaws.platform.aws.AwsFailures;
 import io.etcdaws.platform.config.ReconcileSettings.Mode;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -63,7 +64,8 @@ class GroupTaggerTest extends ActorFixture {
 
     @Test
     void aRoleThatMayNotListTheFoundersStillAnnouncesTheCluster() {
-        var founders = FoundersTag.in(Map.of("etcd-aws:founders", "i-0000000a=10.0.0.1"), "etcd-aws:cluster-id");
+        var founders = FoundersTag.in(
+                Map.of("etcd-aws:founders", "i-0000000a=10.0.0.1"), "etcd-aws:cluster-id", Instant.EPOCH);
         var decision = new Decision.WriteTag(
                 ClusterTag.parse("forming f0"), Optional.of(founders), Rule.FORM_NEW_CLUSTER.because("a reason"));
         spawn(GroupTagger.create(ports(Mode.ONCE), groupActions, answers.ref()))

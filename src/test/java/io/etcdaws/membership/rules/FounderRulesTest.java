@@ -12,6 +12,7 @@ import io.etcdaws.model.Observation;
 import io.etcdaws.model.etcd.StartNote;
 import io.etcdaws.model.tag.FoundersTag;
 import io.etcdaws.platform.config.Defaults;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -115,6 +116,19 @@ class FounderRulesTest {
         var founding = new EarlierStart.Founding(new StartNote(Optional.empty(), "", "note"), untouched, recent);
         Observation seen = Defaults.of(scene.observation())
                 .with("files.earlier.founding", Optional.of(founding))
+                .build();
+
+        assertEquals(decided, Decisions.kind(Decider.decide(seen, scene.policy())));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, false, write new", "true, true, write new", "true, false, wait until safe"})
+    void afterAnHourOnlyAFounderWithItsNoteBegins(boolean old, boolean noted, String decided) {
+        Scene scene = stopped("a", "a b c").tag(announcement()).data("empty");
+        var founding = new EarlierStart.Founding(new StartNote(Optional.empty(), "", "note"), true, false);
+        Observation seen = Defaults.of(scene.observation())
+                .with("group.founders", new FoundersTag(List.of(), old))
+                .with("files.earlier.founding", Optional.of(founding).filter(any -> noted))
                 .build();
 
         assertEquals(decided, Decisions.kind(Decider.decide(seen, scene.policy())));

@@ -72,6 +72,9 @@ public final class AwsModel {
     /** The instances that the group had when its tag announced a cluster. Empty once the tag says that it serves. */
     public List<InstanceId> announcedTo = List.of();
 
+    /** The tags that a node has replaced with the announcement of a first cluster. */
+    public final List<ClusterTag> overwritten = new ArrayList<>();
+
     /** EC2 terminates so many founders at the next announcement, beginning with the one that makes it. */
     public int foundersToLose;
 
@@ -196,6 +199,7 @@ public final class AwsModel {
     public void tag(String cluster) {
         ClusterTag written = ClusterTag.parse(cluster);
         Optional<ClusterTag> before = tag.or(() -> founders);
+        tag.filter(any -> written.namesOnlyFounders()).ifPresent(overwritten::add);
         founders = Optional.of(written).filter(ClusterTag::namesOnlyFounders);
         tag = Optional.of(written).filter(it -> !it.namesOnlyFounders());
         if (!before.equals(Optional.of(written))) {
@@ -208,8 +212,11 @@ public final class AwsModel {
 
     /** Writes a tag together with the list of its founders. */
     public void announce(SimulatedInstance announcer, String cluster, FoundersTag list) {
-        otherTags.put(FoundersTag.keyBeside(ScalingGroup.TagKeys.DEFAULT.own()), list.toString());
+        otherTags.put(FoundersTag.keyBeside(ScalingGroup.TagKeys.DEFAULT.own()), list.writtenAt(inSeconds()));
         tag(cluster);
+        // The announcer may have seen an earlier group.
+        announcedTo =
+                list.founders().stream().map(FoundersTag.Founder::instance).toList();
         if (foundersToLose > 0) {
             List<SimulatedInstance> lost = Stream.concat(Stream.of(announcer), inGroup())
                     .distinct()
@@ -345,7 +352,7 @@ public final class AwsModel {
         if (!machine.lifecycle.equals("InService") || !world.plan.has(Option.HOOKS)) {
             return false;
         }
-        machine.target = "Terminated";
+        machine.terminates(world.time.now());
         move(machine, "Terminating:Retained");
         return true;
     }
@@ -374,7 +381,7 @@ public final class AwsModel {
         if (!machine.inGroup || machine.isLeaving()) {
             return;
         }
-        machine.target = "Terminated";
+        machine.terminates(world.time.now());
         move(machine, "Terminating");
         drain(
                 machine,
@@ -468,7 +475,7 @@ public final class AwsModel {
     /** The terminate hook also holds an instance that cannot complete it. */
     private void replace(SimulatedInstance machine) {
         world.note("world", "the group replaces " + machine);
-        machine.target = "Terminated";
+        machine.terminates(world.time.now());
         world.hooks.hold(machine, LifecycleTransition.TERMINATING, "Terminating:Wait", () -> proceed(machine));
     }
 
@@ -576,7 +583,7 @@ public final class AwsModel {
                         weights,
                         OperatorPause.in(otherTags),
                         BackupLocationsTag.in(otherTags, ScalingGroup.TagKeys.DEFAULT.own()),
-                        FoundersTag.in(otherTags, ScalingGroup.TagKeys.DEFAULT.own()),
+                        FoundersTag.in(otherTags, ScalingGroup.TagKeys.DEFAULT.own(), inSeconds()),
                         ScalingGroup.TagKeys.DEFAULT,
                         Set.copyOf(suspended))));
         while (history.size() > 1 && history.getFirst().at() < world.time.now() - 2 * REMEMBERED) {

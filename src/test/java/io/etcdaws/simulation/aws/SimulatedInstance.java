@@ -216,6 +216,9 @@ public final class SimulatedInstance {
     /** Since when its disk is slow, in milliseconds. */
     public long slowSince = Long.MAX_VALUE;
 
+    /** When its metadata first said that the group terminates it. */
+    public long terminatesSince = Long.MAX_VALUE;
+
     public SimulatedInstance(int number, HostAddress address, String zone) {
         this.id = new InstanceId("i-%08x".formatted(number));
         this.address = address;
@@ -283,5 +286,10 @@ public final class SimulatedInstance {
     public void stepClock(long millis) {
         earlierWallAhead.add(wallAhead);
         wallAhead += millis;
+    }
+
+    void terminates(long now) {
+        target = "Terminated";
+        terminatesSince = Math.min(terminatesSince, now);
     }
 }

@@ -434,7 +434,8 @@ public record ChangeInvariants(Simulation world) {
         @Override
         public void round(Program program, RoundResult round) {
             if (isTerminating(program.machine)) {
-                endsSince.putIfAbsent(program.machine, world.time.now());
+                // A program may notice it, and be paused before its next round.
+                endsSince.putIfAbsent(program.machine, Math.min(world.time.now(), program.machine.terminatesSince));
             }
         }
 

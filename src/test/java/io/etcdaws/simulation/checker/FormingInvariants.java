@@ -130,7 +130,9 @@ public record FormingInvariants(Simulation world) {
             }
             Set<ClusterId> others = new HashSet<>(formed);
             others.remove(id);
-            boolean tagged = world.aws.isTagged(tag -> others.stream().anyMatch(tag::names));
+            Predicate<ClusterTag> namesOther = tag -> others.stream().anyMatch(tag::names);
+            boolean tagged = world.aws.isTagged(namesOther)
+                    || world.aws.overwritten.stream().anyMatch(namesOther);
             List<SimulatedInstance> holders = world.aws.machines().stream()
                     // A copy never starts, so it keeps no cluster alive.
                     .filter(machine -> !machine.state.terminal() && !machine.holdsCopy())
@@ -165,6 +167,7 @@ public record FormingInvariants(Simulation world) {
         private boolean excusesData(SimulatedInstance machine) {
             boolean serves = machine.etcd != null && machine.etcd.ready;
             return world.excusedBy.beingOutside(machine)
+                    || (world.aws.isTagged(tag -> tag.restore().isPresent()) && world.excusedBy.movedData(machine))
                     || world.excuses(Excuse.UNTAGGED_DAMAGE, machine.hasData(it -> untaggable.contains(it.cluster)))
                     || world.excuses(Excuse.WRONG_AWS_ANSWER, omitted.contains(machine))
                     || world.excuses(Excuse.UNKNOWN_DATA_DIRECTORY, world.recovery.dataUnseen() && !serves)

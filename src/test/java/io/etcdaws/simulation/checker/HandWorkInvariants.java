@@ -162,10 +162,21 @@ public record HandWorkInvariants(Simulation world) {
         }
 
         private boolean excuses(Program program, long since) {
-            SimulatedEtcd leader = taggedLeader().orElseThrow();
             return world.excusedBy.unknownDataDirectory()
                     || world.excusedBy.beingOutside(program.machine)
+                    || taggedLeader()
+                            .filter(leader -> excusesMissing(leader, program, since))
+                            .isPresent()
+                    || world.excusedBy.pause(program, since)
+                    || world.excuses(Excuse.AWS_UNREACHABLE, world.calls.awsFailedSince(since))
                     || world.excuses(
+                            Excuse.SHUTDOWN_OF_OTHER_CLUSTER,
+                            !world.aws.heldFor(MAX_AGE, group -> group.desiredCapacity() > 0))
+                    || world.excusedBy.wrongAwsAnswer();
+        }
+
+        private boolean excusesMissing(SimulatedEtcd leader, Program program, long since) {
+            return world.excuses(
                             Excuse.RECENT_CHANGE,
                             electedAt.getOrDefault(leader.disk.cluster, Long.MIN_VALUE) >= since - MAX_AGE
                                     || leader.state()
@@ -174,15 +185,9 @@ public record HandWorkInvariants(Simulation world) {
                                             > 0
                                     || !world.aws.wasTaggedFor(
                                             world.time.now() - since + MAX_AGE, tag -> tag.names(leader.disk.cluster)))
-                    || world.excusedBy.pause(program, since)
                     || world.excusedBy.lostProbe(program, since)
                     || world.excuses(
-                            Excuse.LOST_PROBE, !world.network.connected(program.machine.address, leader.address()))
-                    || world.excuses(Excuse.AWS_UNREACHABLE, world.calls.awsFailedSince(since))
-                    || world.excuses(
-                            Excuse.SHUTDOWN_OF_OTHER_CLUSTER,
-                            !world.aws.heldFor(MAX_AGE, group -> group.desiredCapacity() > 0))
-                    || world.excusedBy.wrongAwsAnswer();
+                            Excuse.LOST_PROBE, !world.network.connected(program.machine.address, leader.address()));
         }
     }
 

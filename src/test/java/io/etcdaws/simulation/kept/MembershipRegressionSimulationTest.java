@@ -246,4 +246,11 @@ final class MembershipRegressionSimulationTest {
                 .at(43411, Kind.CRASH_IN_TURN, 1, 34)
                 .assertReaches("changes a value", "its member may have the right data", "saved the last snapshot");
     }
+
+    @Test
+    void aStrayEtcdThatCanNeverServeIsNotAnnounced() {
+        KeptSchedule.of(-2156628019201680851L, 1, Version.V3_5, 120000, Option.DATA_DIRECTORY_UNKNOWN, Option.WARM_POOL)
+                .at(6736, Kind.STRAY_ETCD, 2, 22)
+                .assertReaches("can no longer form", "converged");
+    }
 }

@@ -41,6 +41,7 @@ import io.etcdaws.model.etcd.InitialCluster.Entry;
 import io.etcdaws.model.etcd.InitialCluster.State;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.PeerUrl;
+import io.etcdaws.platform.config.Defaults;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -428,6 +429,11 @@ final class Invariants {
         }
         // It leaves the changes that are left to the node whose turn it is.
         Decision once = Decider.decide(seen.with(seen.process().actions().withoutLeftovers()), world.oneShotPolicy());
+        if (once.reason().rule() == Rule.REMOVE_STUCK_LEARNER) {
+            String beside = "files.dataDirectory.examination.notes.periodicModeRuns";
+            Observation known = Defaults.of(seen).with(beside, true).build();
+            once = Decider.decide(known.with(seen.process().actions().withoutLeftovers()), world.oneShotPolicy());
+        }
         // It joins as a learner and without promoting another. It stops etcd, and never moves data.
         Rule ofOnce = once.reason().rule();
         boolean actsDifferently =
