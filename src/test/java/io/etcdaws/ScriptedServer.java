@@ -101,6 +101,11 @@ public final class ScriptedServer implements AutoCloseable {
         return new ScriptedServer(listen(ServerSocketFactory.getDefault(), 1, port), scripting);
     }
 
+    /** Listens in place of a lab node's etcd. */
+    public static ScriptedServer at(String address, int port) throws IOException {
+        return new ScriptedServer(new ServerSocket(port, 50, InetAddress.getAllByName(address)[0]));
+    }
+
     /** Listens at 127.0.0.x and requires a client certificate. */
     public static ScriptedServer tls(SSLContext context, int lastOctet) {
         ServerSocket socket = listen(context.getServerSocketFactory(), lastOctet, 0);

@@ -105,7 +105,10 @@ public final class PooledHttp {
                 .withMaxConnectionBackoff(Duration.ZERO);
     }
 
-    /** Reads the whole response, or fails with {@link UnreachableServerException}. */
+    /**
+     * Reads the whole response, or fails with {@link UnreachableServerException}. Each body counts as a document for a parser, except a
+     * range of a file.
+     */
     public CompletionStage<Response> send(HttpRequest request, int maxBytes) {
         URI uri = URI.create(request.getUri().toString());
         String origin = uri.getScheme() + "://" + uri.getRawAuthority();
@@ -119,7 +122,8 @@ public final class PooledHttp {
         // Without an executor, Java 17 starts a thread for each request on small machines.
         CompletionStage<Response> whole = head.thenComposeAsync(
                         it -> readBody(it, limit, elapsed), system.executionContext())
-                .thenApply(response -> route.proxyReadsRequests() ? notFromProxy(response) : response);
+                .thenApply(response -> route.proxyReadsRequests() ? notFromProxy(response) : response)
+                .thenApply(response -> withinLimits(request, response));
         CompletionStage<?> timed = transfers.isPresent() ? head : whole;
         return timed.toCompletableFuture()
                 // The timeout must not skip the steps above: an unread body would block its connection.
@@ -134,6 +138,13 @@ public final class PooledHttp {
                     }
                     return response;
                 });
+    }
+
+    private static Response withinLimits(HttpRequest request, Response response) {
+        if (request.getHeader("Range").isEmpty() || !response.head().status().isSuccess()) {
+            AnswerLimits.requireFewNodes(response.body());
+        }
+        return response;
     }
 
     /** Sends later requests over new connections. The old pools finish their requests, and end when they are idle. */
@@ -172,10 +183,10 @@ public final class PooledHttp {
     }
 
     private CompletionStage<Response> readBody(HttpResponse head, long maxBytes, Supplier<Duration> elapsed) {
-        CompletionStage<HttpEntity.Strict> body = transfers.isEmpty() || head.entity() instanceof HttpEntity.Strict
-                ? head.entity().toStrict(timeout.plus(IDLE_MARGIN).toMillis(), maxBytes, system)
-                : watched(head.entity().withSizeLimit(maxBytes), elapsed)
-                        .toStrict(LONGEST_TRANSFER.toMillis(), maxBytes, system);
+        HttpEntity limited = AnswerLimits.inFewPieces(head.entity().withSizeLimit(maxBytes));
+        CompletionStage<HttpEntity.Strict> body = transfers.isEmpty() || limited instanceof HttpEntity.Strict
+                ? limited.toStrict(timeout.plus(IDLE_MARGIN).toMillis(), maxBytes, system)
+                : watched(limited, elapsed).toStrict(LONGEST_TRANSFER.toMillis(), maxBytes, system);
         return body.thenApplyAsync(entity -> new Response(head, entity.getData()), system.executionContext());
     }
 

@@ -1,6 +1,5 @@
 package io.etcdaws.platform.http;
 
-import io.etcdaws.platform.files.SizeLimitedReader;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.UnknownHostException;
@@ -9,8 +8,6 @@ import java.time.Duration;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.TimeoutException;
-import org.apache.pekko.http.scaladsl.model.EntityStreamException;
-import org.apache.pekko.http.scaladsl.model.EntityStreamSizeException;
 
 /** An HTTP server did not answer completely, or cannot be trusted. */
 public final class UnreachableServerException extends IOException {
@@ -35,9 +32,10 @@ public final class UnreachableServerException extends IOException {
             return new UnreachableServerException(
                     "the certificate of " + server + " is not trusted: " + describe(cause), ABOUT_CERTIFICATES, cause);
         }
-        if (isAboutSize(cause)) {
+        Optional<String> excess = AnswerLimits.excess(cause, maxBytes);
+        if (excess.isPresent()) {
             return new UnreachableServerException(
-                    "the answer of " + server + " is larger than the limit of " + SizeLimitedReader.describe(maxBytes),
+                    "the answer of " + server + " is " + excess.get(),
                     "Check that the endpoint and the proxy are the right ones",
                     cause);
         }
@@ -58,14 +56,6 @@ public final class UnreachableServerException extends IOException {
     private static boolean isAboutCertificate(Throwable failure) {
         return failure instanceof CertificateException
                 || (failure.getCause() != null && isAboutCertificate(failure.getCause()));
-    }
-
-    /** Pekko has no exception of its own for a body that exceeds the limit while it is read. */
-    private static boolean isAboutSize(Throwable failure) {
-        return failure instanceof EntityStreamSizeException
-                || (failure instanceof EntityStreamException
-                        && String.valueOf(failure.getMessage()).contains("too large"))
-                || (failure.getCause() != null && isAboutSize(failure.getCause()));
     }
 
     private static String describe(Throwable failure) {

@@ -124,6 +124,33 @@ class PekkoSdkHttpClientTest extends HttpFixture {
     }
 
     @Test
+    void refusesAShortAnswerWithTooManyPiecesOrValues() {
+        String chunked = "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n";
+        server.on("POST /", ScriptedServer.raw(chunked + "1\r\nx\r\n".repeat(20_001) + "0\r\n\r\n"));
+        assertUnreachable(server.url(), "is larger than the limit of 20,000 pieces");
+        for (String node : List.of("<a/>", "<a></a>", " a=''", "{", "[", "0,")) {
+            server.on("POST /", ScriptedServer.xml(200, node.repeat(50_001)));
+            assertUnreachable(server.url(), "is larger than the limit of 50,000 values");
+            server.on("POST /", ScriptedServer.xml(200, node.repeat(50_000)));
+            assertEquals(node.repeat(50_000), send(server.url(), "x").body());
+        }
+    }
+
+    @Test
+    void aRangeOfAFileMayHoldAnything() {
+        String file = "<a/>".repeat(100_000);
+        SdkHttpFullRequest.Builder request = post(server.url()).putHeader("Range", "bytes=0-999999");
+        for (int status : List.of(200, 206)) {
+            server.on("POST /", ScriptedServer.xml(status, file));
+            Response response = new Response();
+            get(execute(request, content("x"), response));
+            assertEquals(file, response.body());
+        }
+        server.on("POST /", ScriptedServer.xml(500, file));
+        assertFails(execute(request, content("x"), new Response()), IOException.class, "50,000 values");
+    }
+
+    @Test
     void sendsWhatWasSignedAsItIs() {
         Map<String, String> headers = Map.of(
                 "Host", "some.name:4566",

@@ -3,6 +3,7 @@ package io.etcdaws.platform.etcd.client;
 import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.etcd.EtcdException.Kind;
 import io.etcdaws.platform.etcd.credentials.Credentials.Port;
+import io.etcdaws.platform.http.AnswerLimits;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;
 import java.net.SocketTimeoutException;
@@ -10,6 +11,7 @@ import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
@@ -26,7 +28,6 @@ import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.settings.ClientConnectionSettings;
 import org.apache.pekko.http.scaladsl.model.EntityStreamException;
-import org.apache.pekko.http.scaladsl.model.EntityStreamSizeException;
 import org.apache.pekko.http.scaladsl.model.IllegalResponseException;
 import org.apache.pekko.http.scaladsl.model.ParsingException;
 import org.apache.pekko.stream.Attributes;
@@ -115,22 +116,25 @@ final class EtcdConnection {
         String from = now == null ? baseUrl : now.label();
         if (response.entity() instanceof HttpEntity.Strict strict) {
             // Already complete, so no stream is needed.
-            return CompletableFuture.completedFuture(
-                    reply(from, response, strict.getData().utf8String()));
+            return CompletableFuture.completedFuture(reply(from, response, text(strict)));
         }
         if (now != null && now.forMetrics() && response.status().isSuccess()) {
             return readMetrics(response.entity())
                     .thenApplyAsync(
                             lines -> reply(from, response, String.join("\n", lines)), system.executionContext());
         }
-        return response.entity()
+        return AnswerLimits.inFewPieces(response.entity())
                 .toStrict(LONGER_THAN_ANY_DEADLINE.toMillis(), LARGEST_BODY_BYTES, system.classicSystem())
-                .thenApplyAsync(
-                        strict -> reply(from, response, strict.getData().utf8String()), system.executionContext());
+                .thenApplyAsync(strict -> reply(from, response, text(strict)), system.executionContext());
+    }
+
+    private static String text(HttpEntity.Strict body) {
+        AnswerLimits.requireFewNodes(body.getData());
+        return body.getData().utf8String();
     }
 
     private CompletionStage<List<String>> readMetrics(HttpEntity page) {
-        return page.withoutSizeLimit()
+        return AnswerLimits.inFewPieces(page.withoutSizeLimit())
                 .getDataBytes()
                 .via(Framing.delimiter(ByteString.fromString("\n"), LARGEST_BODY_BYTES, FramingTruncation.ALLOW))
                 .map(ByteString::utf8String)
@@ -192,6 +196,10 @@ final class EtcdConnection {
     }
 
     private EtcdException classifyFailure(Throwable failure, String label) {
+        Optional<String> excess = AnswerLimits.excess(failure, LARGEST_BODY_BYTES);
+        if (excess.isPresent()) {
+            return new EtcdException(Kind.GARBLED, label + ": the answer is " + excess.get());
+        }
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             String message = cause.getMessage() == null ? cause.toString() : cause.getMessage();
             if (cause instanceof EtcdException known) {
@@ -210,8 +218,7 @@ final class EtcdConnection {
                     || cause instanceof SocketTimeoutException) {
                 return new EtcdException(Kind.NO_CONNECTION, label + ": no connection (" + message + ")");
             }
-            if (cause instanceof EntityStreamSizeException
-                    || cause instanceof StreamLimitReachedException
+            if (cause instanceof StreamLimitReachedException
                     || cause instanceof FramingException
                     || cause instanceof EntityStreamException
                     || cause instanceof IllegalResponseException

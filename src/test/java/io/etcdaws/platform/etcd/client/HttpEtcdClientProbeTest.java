@@ -432,10 +432,18 @@ class HttpEtcdClientProbeTest extends HttpEtcdClientFixture {
     @Test
     void anEndlessBodyIsCutOff() {
         clientPort.on("GET /version", text(200, "x".repeat(3_000_000)));
-        String said = assertRejected(probe());
-        assertTrue(said.contains("too large") || said.contains("exceeded"), said);
+        assertRejected(probe(), "/version: the answer is larger than the limit of 1 MiB");
         clientPort.on("GET /version", raw("HTTP/1.1 200 OK\r\n\r\nx".repeat(3_000_000)));
         assertInstanceOf(Rejected.class, probe());
+    }
+
+    @Test
+    void aShortBodyWithTooManyPiecesOrValuesIsCutOff() {
+        String chunked = "HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n";
+        clientPort.on("GET /version", raw(chunked + "1\r\nx\r\n".repeat(20_001) + "0\r\n\r\n"));
+        assertRejected(probe(), "/version: the answer is larger than the limit of 20,000 pieces");
+        clientPort.on("GET /version", json(200, "[" + "{},".repeat(25_000) + "{}]"));
+        assertRejected(probe(), "/version: the answer is larger than the limit of 50,000 values");
     }
 
     @Test
