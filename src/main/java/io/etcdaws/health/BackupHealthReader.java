@@ -111,23 +111,25 @@ public record BackupHealthReader(
     /** Empty for a directory. */
     public static Optional<HealthCheckResult> checkVersioning(URI location, SnapshotStore store) {
         HealthCheckName name = HealthCheckName.BUCKET;
+        String bucket = String.valueOf(location.getAuthority());
         return store.versions().map(versions -> {
             try {
                 return versions.areKept()
                         ? HealthCheckResult.passed(name, "it keeps deleted and overwritten files as versions")
                         : HealthCheckResult.warning(
                                 name,
-                                "it keeps no versions, so one node or one mistake can destroy all backups",
+                                "the bucket " + bucket
+                                        + " keeps no versions, so one node or one mistake can destroy all backups",
                                 Fix.of(
-                                        "update the stack. For your own bucket, let noncurrent versions expire, and run",
-                                        ExternalCommand.enableVersioning(String.valueOf(location.getAuthority()))));
+                                        "if a stack has created it, update the stack. Otherwise give it a rule that lets noncurrent versions expire, and run",
+                                        ExternalCommand.enableVersioning(bucket)));
             } catch (IOException e) {
                 return HealthCheckResult.warning(
                         name,
-                        "cannot tell whether it keeps versions: " + e.getMessage(),
+                        "cannot tell whether the bucket " + bucket + " keeps versions: " + e.getMessage(),
                         Fix.of(
-                                "update the stack. For your own role, allow what this command prints",
-                                EtcdAwsCommand.iamPolicyForSnapshots(String.valueOf(location.getAuthority()))));
+                                "if a stack has created the role, update the stack. Otherwise allow what this command prints",
+                                EtcdAwsCommand.iamPolicyForSnapshots(bucket)));
             }
         });
     }

@@ -1,6 +1,7 @@
 package io.etcdaws.health;
 
 import io.etcdaws.health.rules.ClusterVerdict;
+import io.etcdaws.health.rules.ConvergenceCheck;
 import io.etcdaws.health.rules.HealthCheckInput;
 import io.etcdaws.membership.ClusterAccess;
 import io.etcdaws.model.Observation;
@@ -19,12 +20,15 @@ import io.etcdaws.platform.cli.ReadOnlyCommand;
 import io.etcdaws.platform.cli.Terminal;
 import io.etcdaws.platform.config.Settings;
 import io.etcdaws.platform.etcd.credentials.CredentialsException;
+import io.etcdaws.platform.os.Threads;
 import io.etcdaws.proxy.HaproxyClient;
 import io.etcdaws.proxy.rules.ProxyDestination;
 import io.etcdaws.proxy.rules.ProxyRouting;
 import java.io.PrintStream;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** Shows the cluster on one screen. */
 public final class StatusCommand implements ReadOnlyCommand {
@@ -34,12 +38,25 @@ public final class StatusCommand implements ReadOnlyCommand {
             StatusCommand::name,
             "Show this auto scaling group, from any machine that reaches AWS and the members.");
 
+    private static final Option<Duration> WAIT = Option.of(
+                    "--wait",
+                    "DURATION",
+                    CommonOptions::duration,
+                    "Wait until the group is healthy, and no node joins or leaves. A warning counts as healthy. Default: 10m.")
+            .withOptionalValue("10m");
+
+    /** Between two looks, each of which calls AWS. */
+    private static final Duration PAUSE = Duration.ofSeconds(2);
+
     @Override
     public CommandUsage usage() {
         return CommandUsage.of(
                         "status", "Show whether the cluster serves, its members, its backup, and what needs attention.")
-                .withOptions(GROUP, CommonOptions.CONFIG, CommonOptions.TIMEOUT)
+                .withOptions(GROUP, WAIT, CommonOptions.CONFIG, CommonOptions.TIMEOUT)
                 .withExample("status", "Show this node's cluster. The exit code is 0 only if all is well.")
+                .withExample(
+                        "status --wait 20m",
+                        "Exit with 0 as soon as the group has settled, or after 20 minutes with the cause.")
                 .withExample(
                         "status --group etcd",
                         "The same from another machine, in the region of AWS_REGION or the AWS profile.");
@@ -58,6 +75,10 @@ public final class StatusCommand implements ReadOnlyCommand {
         Settings settings = session.settingsFor(group);
         Optional<HaproxyClient> haproxy =
                 group.isEmpty() ? settings.local().haproxyDirectory().map(HaproxyClient::new) : Optional.empty();
+        Optional<Duration> wait = session.invocation().value(WAIT);
+        if (wait.isPresent()) {
+            return await(wait.get(), session, group.isPresent(), haproxy);
+        }
         Terminal terminal = session.terminal();
         PrintStream out = session.invocation().output() == OutputFormat.TEXT ? terminal.results() : terminal.errors();
         Optional<EarlyRoutingPrinter> early = haproxy.map(it -> new EarlyRoutingPrinter(it, out));
@@ -75,8 +96,7 @@ public final class StatusCommand implements ReadOnlyCommand {
             throws CommandFailedException, CredentialsException {
         Observation seen;
         try {
-            seen = LocalRestoreDetector.around(
-                    session.settings(), () -> observe(ClusterAccess.of(session), fromOutside));
+            seen = observe(session, fromOutside);
         } catch (CommandFailedException e) {
             // Clients do not depend on AWS.
             ProxyRouting routing = haproxy.orElseThrow(() -> e).routing(List.of());
@@ -91,12 +111,54 @@ public final class StatusCommand implements ReadOnlyCommand {
             session.terminal().results().println(ofMembers.text());
             session.terminal().results().flush();
         }
-        HealthCheckInput health = HealthCollector.collect(HealthCollector.Purpose.STATUS, session, seen, fromOutside);
-        HealthCheckInput input = fromOutside ? health.seenFromOutside() : health;
-        return new StatusReport(input.with(haproxy.map(it -> it.routing(ProxyDestination.in(seen))))).report(early);
+        return examine(seen, session, fromOutside, haproxy).report(early);
     }
 
-    private static Observation observe(ClusterAccess cluster, boolean fromOutside) throws CommandFailedException {
+    /** A failure of the first look ends the wait, because it is usually a wrong option or machine. Later ones may pass. */
+    private static CommandReport await(
+            Duration limit, CommandSession session, boolean fromOutside, Optional<HaproxyClient> haproxy)
+            throws CommandFailedException, CredentialsException {
+        Supplier<Duration> waited = Threads.stopwatch();
+        Progress progress = session.progress("Waiting until the group is healthy");
+        try {
+            for (boolean isFirst = true; ; isFirst = false) {
+                boolean isLast = waited.get().compareTo(limit) >= 0;
+                try {
+                    Observation seen = observe(session, fromOutside);
+                    if (isLast
+                            || (!ClusterVerdict.of(seen).fails()
+                                    && ConvergenceCheck.of(seen).isEmpty())) {
+                        CommandReport report =
+                                examine(seen, session, fromOutside, haproxy).reportOfWait();
+                        if (isLast || report.exitCode() == ExitCode.DONE) {
+                            return report;
+                        }
+                    }
+                } catch (CommandFailedException e) {
+                    if (isFirst || isLast) {
+                        throw e;
+                    }
+                }
+                Threads.sleep(PAUSE);
+            }
+        } finally {
+            progress.end();
+        }
+    }
+
+    private static StatusReport examine(
+            Observation seen, CommandSession session, boolean fromOutside, Optional<HaproxyClient> haproxy)
+            throws CredentialsException {
+        HealthCheckInput health = HealthCollector.collect(HealthCollector.Purpose.STATUS, session, seen, fromOutside);
+        HealthCheckInput input = fromOutside ? health.seenFromOutside() : health;
+        return new StatusReport(input.with(haproxy.map(it -> it.routing(ProxyDestination.in(seen)))));
+    }
+
+    private static Observation observe(CommandSession session, boolean fromOutside) throws CommandFailedException {
+        return LocalRestoreDetector.around(session.settings(), () -> glance(ClusterAccess.of(session), fromOutside));
+    }
+
+    private static Observation glance(ClusterAccess cluster, boolean fromOutside) throws CommandFailedException {
         try {
             // On a busy machine, a Java that has just started can spend the whole probe timeout on its first TLS
             // handshakes. So an outage is reported only after a second look.

@@ -4,6 +4,7 @@ import io.etcdaws.backup.rules.RecordingHealth;
 import io.etcdaws.backup.rules.RestorableRanges;
 import io.etcdaws.health.page.InstanceCard;
 import io.etcdaws.health.rules.ClusterVerdict;
+import io.etcdaws.health.rules.ConvergenceCheck;
 import io.etcdaws.health.rules.HealthCheckInput;
 import io.etcdaws.health.rules.HealthCheckResult;
 import io.etcdaws.health.rules.HealthChecks;
@@ -29,6 +30,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -113,10 +115,21 @@ record StatusReport(HealthCheckInput input) {
 
     /** The text lacks its first line if the verdict is already printed. */
     CommandReport report(boolean verdictIsPrinted) {
-        List<HealthCheckResult> checks = HealthChecks.of(input);
+        return report(HealthChecks.of(input), verdict -> verdict.level() == ClusterVerdict.Level.OK, verdictIsPrinted);
+    }
+
+    /** Waiting ends no warning, such as that no voter of a cluster of one can fail. */
+    CommandReport reportOfWait() {
+        List<HealthCheckResult> checks = new ArrayList<>(HealthChecks.of(input));
+        ConvergenceCheck.of(input.seen()).ifPresent(checks::add);
+        return report(checks, verdict -> !verdict.fails(), false);
+    }
+
+    private CommandReport report(
+            List<HealthCheckResult> checks, Predicate<ClusterVerdict> isOk, boolean verdictIsPrinted) {
         ClusterVerdict verdict = ClusterVerdict.of(input.seen()).after(checks);
         Result result = new Result(
-                verdict.level() == ClusterVerdict.Level.OK,
+                isOk.test(verdict),
                 verdict.shown(),
                 input.seen().group().name(),
                 InstanceCardBuilder.of(input.seen(), input.facts().metrics().quota(), address -> Optional.empty())

@@ -142,8 +142,11 @@ public final class ClusterAccess {
 
     /** Observes without logging conditions, and gives a peer only one probe timeout. From outside the group, it requires the metadata only if no region is set. */
     public Observation glance(boolean fromOutside) throws CommandFailedException {
-        return ask(start(
-                OpenConditions.unlogged(), 1, fromOutside ? OffInstanceMetadata.of(settings.aws()) : Optional.empty()));
+        Running once = start(
+                OpenConditions.unlogged(), 1, fromOutside ? OffInstanceMetadata.of(settings.aws()) : Optional.empty());
+        Observation seen = ask(once);
+        once.readOnlyObserver().tell(new ReadOnlyObserver.Stop());
+        return seen;
     }
 
     private Running start(OpenConditions conditions, int patience, Optional<InstanceMetadata> machine) {

@@ -60,8 +60,8 @@ class DoctorCommandTest {
     @ParameterizedTest
     @CsvSource({
         "200, <Status>Enabled</Status>, ok    bucket: it keeps deleted",
-        "200, <Status>Suspended</Status>, warn  bucket: it keeps no versions",
-        "200, '', warn  bucket: it keeps no versions",
+        "200, <Status>Suspended</Status>, warn  bucket: the bucket bucket keeps no versions",
+        "200, '', warn  bucket: the bucket bucket keeps no versions",
         "403, '', warn  bucket: cannot tell"
     })
     void aBucketWithoutVersionsIsAWarningAndNoFailure(int status, String answer, String said) {

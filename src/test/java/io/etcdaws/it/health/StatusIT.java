@@ -144,6 +144,52 @@ class StatusIT extends WholeProgramTest {
     }
 
     @Test
+    void waitingEndsWhenAClusterOfOneServesAndOtherwiseWithTheCause() {
+        LabGroup group = groupOf(1).serving();
+        group.cloud().setHooks(true);
+        LabNode node = group.node(0).knowingItsData().with(LOCATION, "file://" + directory.resolve("backup"));
+        node.run("snapshot", "save").succeeded();
+        node.run("snapshot", "verify").succeeded();
+        node.with("ETCD_AWS_CHANGES_INTERVAL", "off").onceSucceeds();
+        assertShows(10, node.run("status"), "Serving, with a warning");
+        assertShows(0, node.run("status", "--wait"), "Serving, with a warning");
+        assertShows(0, node.run("status", "--wait", "--output", "json"), "\"ok\": true");
+
+        node.killEtcd();
+        assertShows(10, node.run("status", "--wait", "3s"), "Cause: ", "systemctl start etcd");
+        long before = scans(group);
+        Running waiting = node.start("status", "--wait", "5m");
+        Awaitility.await("several looks").until(() -> scans(group) > before + 5);
+        node.startEtcd();
+        assertShows(0, waiting.await(Duration.ofMinutes(2)), "1 of 1 voter");
+    }
+
+    @Test
+    void waitingOutlastsAReplacementDuringWhichAllVotersAreHealthy() {
+        LabGroup group = groupOf(3).serving();
+        group.cloud().setHooks(true);
+        LabNode node = group.node(0).knowingItsData().with(LOCATION, "file://" + directory.resolve("backup"));
+        node.run("snapshot", "save").succeeded();
+        node.run("snapshot", "verify").succeeded();
+        node.with("ETCD_AWS_CHANGES_INTERVAL", "off").onceSucceeds();
+        LabNode old = group.node(2);
+        group.cloud().retire(old.id());
+        group.cloud().setHooks(false);
+        LabNode successor = group.launch();
+        group.cloud().setHooks(true);
+        successor.with("ETCD_AWS_MEMBERSHIP_JOIN_AS", "voter").decideAndStartEtcd();
+        LabGroup.awaitHealthy(group.nodes());
+
+        assertShows(
+                10, node.run("status", "--wait", "3s"), "the group is still changing: " + old.id() + " is Terminating");
+
+        Running waiting = node.start("status", "--wait");
+        old.terminate();
+        node.onceSucceeds();
+        assertShows(0, waiting.await(Duration.ofMinutes(2)), HEALTHY);
+    }
+
+    @Test
     void aClusterThatMissesOnlyTheFirstProbeIsNotReportedAsDown() {
         LabGroup group = groupOf(1).serving();
         LabNode node = group.node(0).with("ETCD_AWS_ETCD_PROBE_TIMEOUT", "4s");

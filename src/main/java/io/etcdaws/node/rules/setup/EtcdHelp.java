@@ -22,12 +22,16 @@ public record EtcdHelp(Map<String, String> defaults) {
     private static final String FLAG = "1|0|t|f|T|F|true|false|True|False|TRUE|FALSE";
     private static final String DURATION = "0|(\\d+(\\.\\d+)?(ns|us|ms|s|m|h))+";
 
-    /** etcd reads these, too, or they take more than their default shows. The values are patterns. */
-    private static final Map<String, String> SPECIAL = Map.of(
-            "ETCD_UNSUPPORTED_ARCH", "\\w+",
-            "ETCD_AUTO_COMPACTION_RETENTION", "\\d+|" + DURATION,
-            "ETCD_AUTO_COMPACTION_MODE", "periodic|revision",
-            "ETCD_LOG_LEVEL", "(?i)debug|info|warn|error|panic|fatal");
+    private record Special(String pattern, String requirement) {}
+
+    /** etcd reads these, too, or they take more than their default shows. */
+    private static final Map<String, Special> SPECIAL = Map.of(
+            "ETCD_UNSUPPORTED_ARCH", new Special("\\w+", "the name of an architecture, such as arm64"),
+            "ETCD_AUTO_COMPACTION_RETENTION",
+                    new Special("\\d+|" + DURATION, "a duration in s, m or h, such as 24h, or a number"),
+            "ETCD_AUTO_COMPACTION_MODE", new Special("periodic|revision", "periodic or revision"),
+            "ETCD_LOG_LEVEL",
+                    new Special("(?i)debug|info|warn|error|panic|fatal", "debug, info, warn, error, panic or fatal"));
 
     public static EtcdHelp of(Stream<String> lines) {
         Map<String, String> defaults = new HashMap<>();
@@ -66,8 +70,9 @@ public record EtcdHelp(Map<String, String> defaults) {
     /** What the value must be, if it is something else. */
     private Optional<String> unmetBy(String name, String value) {
         String usual = defaults.getOrDefault(name, "");
-        if (SPECIAL.containsKey(name)) {
-            return unless(value.matches(SPECIAL.get(name)), "a value that etcd --help names, such as " + usual);
+        Special special = SPECIAL.get(name);
+        if (special != null) {
+            return unless(value.matches(special.pattern()), special.requirement());
         }
         if (usual.matches("true|false")) {
             return unless(value.matches(FLAG), "true or false");

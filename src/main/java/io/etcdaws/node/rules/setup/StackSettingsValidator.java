@@ -8,6 +8,9 @@ import java.util.Map;
 final class StackSettingsValidator {
     private static final String OF_ETCD_AWS = "ETCD_AWS_.+|AWS_.+|HTTPS?_PROXY|NO_PROXY|JVM_OPTIONS";
 
+    /** etcd's runtime reads these. */
+    private static final String OF_GO = "GO(GC|MEMLIMIT|MAXPROCS|DEBUG|TRACEBACK)";
+
     /** With another value, a new node would not find its data, its group or the members, or would form a second cluster. */
     private static final String MANAGED = String.join(
             "|",
@@ -40,10 +43,13 @@ final class StackSettingsValidator {
             throw new IllegalArgumentException(
                     "each setting must be NAME=VALUE. Separate them with spaces, and put a value with spaces in quotes");
         }
-        if (!name.matches("[A-Z0-9_]+") || !name.matches("ETCD_.+|" + OF_ETCD_AWS)) {
+        if (!name.matches("[A-Z0-9_]+") || !name.matches("ETCD_.+|" + OF_GO + "|" + OF_ETCD_AWS)) {
             String key = name.toUpperCase(Locale.ROOT).replaceAll("[.-]", "_").replaceFirst("^_*(ETCD_AWS_)?", "");
-            throw new IllegalArgumentException(name + " is not the name of a variable. Write ETCD_AWS_" + key
-                    + " for a setting of etcd-aws, or ETCD_" + key.replaceFirst("^ETCD_", "") + " for one of etcd");
+            String meant = key.matches(OF_GO + "|HTTPS?_PROXY|NO_PROXY|JVM_OPTIONS")
+                    ? key
+                    : "ETCD_AWS_" + key + " for a setting of etcd-aws, or ETCD_" + key.replaceFirst("^ETCD_", "")
+                            + " for one of etcd";
+            throw new IllegalArgumentException(name + " is not the name of a variable. Write " + meant);
         }
         if (parts[1].matches(".*[,;]ETCD_[A-Z0-9_]+=.*")) {
             throw new IllegalArgumentException(

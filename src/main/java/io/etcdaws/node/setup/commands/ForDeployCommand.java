@@ -77,7 +77,7 @@ public final class ForDeployCommand implements ReadOnlyCommand {
 
     private static void check(Map<String, String> settings, EtcdHelp help) throws UsageException {
         for (String name : settings.keySet()) {
-            if (!help.knows(name)) {
+            if (name.startsWith("ETCD_") && !help.knows(name)) {
                 String own = name.replaceFirst("ETCD_", "ETCD_AWS_");
                 throw new UsageException("this version of etcd has no setting " + name
                         + SimilarNameFinder.clause(name, Settings.isVariable(own) ? List.of(own) : help.names()));

@@ -45,6 +45,7 @@ class ForDeployCommandTest {
             strings = {
                 "ETCD_AWS_CHANGES_RETENTION=72h ETCD_AWS_CHANGES_INTERVAL=1s JVM_OPTIONS=\"-Xmx96m -Xss1m\"",
                 "ETCD_AWS_ETCD_USERNAME=root ETCD_AWS_ETCD_PASSWORD_FILE=/only/on/a/node AWS_CA_BUNDLE=/only/on/a/node",
+                "GOGC=50 GOMEMLIMIT=2GiB ETCD_AUTO_COMPACTION_RETENTION=24h",
                 "ETCD_HEARTBEAT_INTERVAL=500 ETCD_ELECTION_TIMEOUT=2500 ETCD_AUTO_COMPACTION_RETENTION=5m",
                 "ETCD_FEATURE_GATES=A=true,B=false ETCD_MEMORY_MLOCK=true ETCD_UNSUPPORTED_ARCH=arm64"
             })
@@ -56,6 +57,9 @@ class ForDeployCommandTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             changes.retention=72h                    | Write ETCD_AWS_CHANGES_RETENTION
+            gogc=50                                  | Write GOGC
+            https_proxy=http://proxy                 | Write HTTPS_PROXY
+            ETCD_AUTO_COMPACTION_RETENTION=1d        | a duration in s, m or h, such as 24h
             ETCD_CHANGES_RETENTION=72h               | did you mean ETCD_AWS_CHANGES_RETENTION?
             ETCD_AWS_CHANGES_RETENSION=72h           | did you mean ETCD_AWS_CHANGES_RETENTION?
             ETCD_AWS_NONSENSE_FILE=/a                | unknown environment variable
@@ -78,7 +82,7 @@ class ForDeployCommandTest {
             ETCD_COMPACTION_BATCH_LIMIT=many         | must be a number
             ETCD_PRE_VOTE=yes                        | must be true or false
             ETCD_GRPC_KEEPALIVE_INTERVAL=1d          | must be a duration
-            ETCD_LOG_LEVEL=loud                      | such as info
+            ETCD_LOG_LEVEL=loud                      | debug, info, warn
             ETCD_HEARTBEAT_INTERVAL=500              | at least five times
             """)
     void refusesAWrongSetting(String settings, String answer) throws IOException {
