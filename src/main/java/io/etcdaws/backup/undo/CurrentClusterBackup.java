@@ -51,6 +51,14 @@ public record CurrentClusterBackup(BackupReader all, ClusterId cluster) {
                     .proof()
                     .orElseThrow();
         } catch (RevisionAtTimeFinder.Unproven e) {
+            Optional<ClusterId> earlier = e.before() == 0 ? replacedSince(time) : Optional.empty();
+            if (earlier.isPresent()) {
+                throw new CommandFailedException(
+                        ExitCode.REFUSED,
+                        "undo cannot go back behind a restore. Cluster " + cluster + " has replaced cluster "
+                                + earlier.get() + ", and the backup knows it only after " + time,
+                        toGoBack(PointInTime.at(time)));
+            }
             throw new CommandFailedException(
                     ExitCode.REFUSED,
                     e.before() == 0

@@ -117,7 +117,7 @@ record EtcdChecks(HealthCheckInput input, Observation seen, Facts facts) {
             return toFormCluster();
         }
         if (seen.group().mayHoldData().isEmpty()) {
-            return Fix.of("let the group launch instances, and run on one of them", EtcdAwsCommand.RESTORE_LATEST);
+            return Fix.of("let the group launch instances, and restore the cluster", EtcdAwsCommand.RESTORE_LATEST);
         }
         if (seen.dataDirectory().lacksGoodData() && MissingQuorumAdvice.isAlone(seen)) {
             return Fix.of("no node has good data, so run on this node", EtcdAwsCommand.RESTORE_LATEST);

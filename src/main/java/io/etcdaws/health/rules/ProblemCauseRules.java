@@ -57,7 +57,18 @@ public final class ProblemCauseRules {
     static List<HealthCheckResult> relate(List<HealthCheckResult> results, HealthCheckInput input) {
         return Stream.concat(results.stream(), unexplainedVerdict(results, input).stream())
                 .map(it -> it instanceof Found found ? referToCause(found, input) : it)
+                .map(it -> it instanceof Found found && !input.isMember() ? referToMember(found) : it)
                 .toList();
+    }
+
+    /** These commands work only on an instance of the group. */
+    private static HealthCheckResult referToMember(Found result) {
+        Fix fix = result.found()
+                .fix()
+                .runningOn(
+                        "an instance of the group",
+                        it -> EtcdAwsCommand.isNamed(it, "snapshot restore") || EtcdAwsCommand.isNamed(it, "--once"));
+        return new Found(result.name(), new Problem(result.found().wording(), fix), result.rank());
     }
 
     private static Optional<HealthCheckResult> unexplainedVerdict(

@@ -4,6 +4,7 @@ import io.etcdaws.model.aws.InstanceId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -130,6 +131,15 @@ public record Fix(List<Step> steps) {
     public Fix withEachCommand(UnaryOperator<ShellCommand> change) {
         return new Fix(steps.stream()
                 .map(it -> new Step(it.wording(), it.command().map(change), it.on()))
+                .toList());
+    }
+
+    /** Names the machines for each of these commands whose step names no instance. */
+    public Fix runningOn(String machines, Predicate<ShellCommand> which) {
+        return new Fix(steps.stream()
+                .map(it -> it.on().isEmpty() && it.command().filter(which).isPresent()
+                        ? new Step(it.wording().plus(". Run on " + machines), it.command(), it.on())
+                        : it)
                 .toList());
     }
 

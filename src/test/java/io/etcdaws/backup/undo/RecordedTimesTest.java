@@ -178,18 +178,16 @@ class RecordedTimesTest {
     @Test
     void saysThatATimeIsBeforeARestore() throws Exception {
         describeSnapshot(new ClusterId(0xc1), 1);
-        assertUnknown(
-                1,
-                "the oldest snapshot of cluster c2 has revision 2",
-                "cluster c1, and undo cannot go back behind a restore",
-                """
+        assertUnknown(1, "undo cannot go back behind a restore. Cluster c2 has replaced cluster c1", """
                 etcd-aws snapshot export latest /var/tmp/etcd.db --at 2026-01-01T00:01:00Z
                 Or take the whole cluster back. That loses all later writes, to all keys:
                   etcd-aws snapshot restore latest --at 2026-01-01T00:01:00Z --replace\
                 """);
 
         save(3, 12);
-        assertUnknown(1, "cluster c1, and undo cannot go back behind a restore");
+        String message = String.valueOf(assertThrows(CommandFailedException.class, () -> revisionAt(timeOf(1)))
+                .getMessage());
+        assertTrue(message.startsWith("undo cannot go back behind a restore"), message);
     }
 
     @Test

@@ -83,6 +83,17 @@ class StuckClusterTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"proxy, true", "member, false"})
+    void aProxySaysWhereToRestore(String role, boolean elsewhere) {
+        Scene scene = stopped("a not-serving", "b not-serving").tag("c1").set("role", role);
+
+        String fix = fix(scene, HealthCheckName.CLUSTER).toString();
+
+        assertTrue(fix.endsWith(":\n  etcd-aws snapshot restore latest"), fix);
+        assertEquals(elsewhere, fix.contains("Run on an instance of the group:"), fix);
+    }
+
     @Test
     void aRestoreIsTheCauseIfTheOldMembersStopDuringTheProbes() {
         Scene scene = Scene.running("a", "a voter not-serving", "b voter unreadable", "c voter leader")
