@@ -21,6 +21,7 @@ import java.util.function.Supplier;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
+import org.apache.pekko.event.NoLogging;
 import org.apache.pekko.http.javadsl.Http;
 import org.apache.pekko.http.javadsl.ServerBinding;
 import org.apache.pekko.http.javadsl.model.ContentType;
@@ -106,6 +107,8 @@ public final class ManagementServer {
         return Http.get(system)
                 .newServerAt(address.getHostString(), address.getPort())
                 .withSettings(settings(system))
+                // Pekko logs each malformed request, so anybody who reaches the port could fill the log.
+                .logTo(NoLogging.getInstance())
                 .bindFlow(Flow.fromMaterializer((materializer, attributes) -> server.connection()))
                 .handle((bound, failure) -> {
                     if (failure != null) {
