@@ -58,7 +58,8 @@ class AppliedExample(CloudInitAccount):
         shutil.copy(bundle_with_java(), example.directory / "etcd-aws.tar.gz")
         shutil.copy(etcd_release(ETCD_OF_NEW_STACKS).archive, example.directory / "etcd.tar.gz")
         write(example.directory / "settings_override.tf", SETTINGS)
-        example.shell("tofu init; tofu apply -auto-approve -var alarm_email=none")
+        write(example.directory / "terraform.tfvars", 'alarm_email = "none"\n')
+        example.shell("tofu init; tofu apply -auto-approve")
         self.member_policy = example.resource("module.etcd.aws_iam_role_policy.node")["policy"]
         self.client_policy = example.resource("aws_iam_role_policy.client")["policy"]
         self.member_data = base64.b64decode(example.resource("module.etcd.aws_launch_template.members")["user_data"]).decode()
