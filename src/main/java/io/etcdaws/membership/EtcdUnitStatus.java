@@ -25,13 +25,13 @@ record EtcdUnitStatus(String shown, String logged) {
     static Optional<EtcdUnitStatus> read(Path peersFile) {
         String properties =
                 "ExecStart,Environment,EnvironmentFiles,ActiveState,SubState,Result,ExecMainCode,ExecMainStatus,MemoryMax,MemoryLimit";
-        String journal = "journalctl --unit=etcd --identifier=systemd --boot --since=-10min --output=cat --quiet";
+        String[] journal = {
+            "journalctl", "--unit=etcd", "--identifier=systemd", "--boot", "--since=-10min", "--output=cat", "--quiet"
+        };
         return SystemdQuery.answer(SystemdQuery.LIMIT, "systemctl", "show", "--property=" + properties, "etcd.service")
                 .filter(shown -> EtcdUnit.among(shown, peersFile).isPresent())
                 .map(shown -> new EtcdUnitStatus(
-                        shown,
-                        SystemdQuery.answer(SystemdQuery.LIMIT, journal.split(" ", -1))
-                                .orElse("")));
+                        shown, SystemdQuery.answer(SystemdQuery.LIMIT, journal).orElse("")));
     }
 
     Unit unit() {

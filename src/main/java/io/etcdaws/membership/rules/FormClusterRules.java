@@ -43,6 +43,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -145,11 +146,11 @@ public record FormClusterRules(Observation observation, DecisionPolicy policy) {
                     RULE.because("nodes are forming different clusters", evidence)));
         }
         List<Member> members = forming.get(0).members();
+        Predicate<Member> isOwn = member -> OwnMemberFinder.isAwaited(member, observation)
+                && founders().stream().allMatch(it -> it.mayStartAs(member));
         // A cluster that cannot form must not get into the tag.
-        boolean listed = (founders().isPresent() || canForm(members, observation))
-                && members.stream()
-                        .anyMatch(member -> OwnMemberFinder.isAwaited(member, observation)
-                                && founders().stream().allMatch(it -> it.mayStartAs(member)));
+        boolean mayForm = founders().isPresent() || hasQuorum(members, isOwn.or(observation::expects));
+        boolean listed = mayForm && members.stream().anyMatch(isOwn);
         if (listed && !observation.group().isQuiet(observation.peers())) {
             // An instance that does not answer may have had a quorum with a vote of this node.
             return Optional.empty();
@@ -184,8 +185,11 @@ public record FormClusterRules(Observation observation, DecisionPolicy policy) {
 
     /** Returns whether enough initial members are still in the group for a first quorum. */
     public static boolean canForm(List<Member> members, Observation observation) {
-        long left = members.stream().filter(observation::expects).count();
-        return left >= ClusterView.quorumOf(members.size());
+        return hasQuorum(members, observation::expects);
+    }
+
+    private static boolean hasQuorum(List<Member> members, Predicate<Member> isLeft) {
+        return members.stream().filter(isLeft).count() >= ClusterView.quorumOf(members.size());
     }
 
     private Optional<Decision> waitForEarlierCluster() {
@@ -193,10 +197,8 @@ public record FormClusterRules(Observation observation, DecisionPolicy policy) {
         Optional<Decision> tagged = bindingTag()
                 .filter(it -> !policy.givesUp(it.cluster()))
                 .map(it -> awaitMember(it.cluster(), "the group's tag names cluster " + it.cluster()));
-        return tagged.or(() -> observation
-                .history()
-                .clusterSeen()
-                .filter(id -> !policy.givesUp(id.toString())
+        Optional<ClusterId> seen = observation.history().clusterSeen();
+        return tagged.or(() -> seen.filter(id -> !policy.givesUp(id.toString())
                         && !tag.filter(it -> it.replaces(id)).isPresent())
                 .map(id -> awaitMember(
                         id.toString(),

@@ -73,9 +73,8 @@ record FounderRules(ClusterTag announced, Observation observation, DecisionPolic
         List<Entry> listed = observation.group().founders().founders().stream()
                 .map(it -> entry(it.instance(), it.address()))
                 .toList();
-        Stream<Entry> present = observation
-                .otherInstances()
-                .flatMap(it -> it.address().map(address -> entry(it.id(), address)).stream());
+        Stream<Entry> present =
+                observation.otherInstances().flatMap(it -> it.address().map(at -> entry(it.id(), at)).stream());
         List<Entry> others = Stream.concat(present, listed.stream())
                 .filter(it -> !it.equals(own))
                 .distinct()

@@ -13,7 +13,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 class RecommendedEtcdReleasesTest {
     @Test
     void theManualRecommendsTheSameReleases() throws IOException {
-        assertTrue(Files.readString(Path.of("docs/requirements.md")).contains("Use " + RecommendedEtcdReleases.TEXT));
+        String advice = RecommendedEtcdReleases.TEXT.replaceFirst(
+                "(.+), (.+), (.+), or a later patch release",
+                "**Use $3 or a later patch release for a new cluster.** In an existing one, use at least $1 or $2.");
+
+        assertTrue(Files.readString(Path.of("docs/requirements.md")).contains(advice), advice);
     }
 
     @ParameterizedTest
