@@ -405,6 +405,7 @@ Conditions:
   SetsProtection: !Not [!Equals [!Ref DeletionProtection, '']]
   Recovers: !Equals [!Ref AutomaticRecovery, 'yes']
   AcceptsLoss: !And [!Condition HasRestore, !Equals [!Ref RestoreAcceptDataLoss, 'yes']]
+  HasMetadataUsers: !Not [!Equals [!Ref MetadataUsers, '']]
   HasAlarmEmail: !Not [!Equals [!Ref AlarmEmail, '']]
   IsScraped: !Not [!Equals [!Ref MonitoringSecurityGroupId, '']]
   HasVersionDays: !Not [!Equals [!Ref SnapshotVersionDays, '14']]
@@ -455,7 +456,7 @@ Resources:
         AutomaticRecovery: !If [Recovers, 'yes', !Ref 'AWS::NoValue']
         TlsKmsKeyArn: !Ref TlsKmsKeyArn
         AdminAccess: !Ref AdminAccess
-        MetadataUsers: !Ref MetadataUsers
+        MetadataUsers: !If [HasMetadataUsers, !Ref MetadataUsers, !Ref 'AWS::NoValue']
         KeyName: !Ref KeyName
         SshSecurityGroupId: !Ref SshSecurityGroupId
         LoadBalancer: !Ref LoadBalancer

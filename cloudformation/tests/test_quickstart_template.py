@@ -4,6 +4,7 @@ import itertools
 import re
 import subprocess
 import unittest
+from pathlib import Path
 
 import pytest
 
@@ -89,3 +90,9 @@ class QuickstartTemplateTest(unittest.TestCase):
     def test_theUpdateOfAReleasedQuickstartReplacesNoResource(self) -> None:
         released = Rendering(template_in(RELEASES["fb450a68"], "quickstart"), REQUIRED)
         self.assertEqual([], list(update_changes("fb450a68", released, self.production)))
+
+    def test_anUpdateWithoutAnUploadGivesTheNestedTemplatesOfAReleaseOnlyTheirParameters(self) -> None:
+        nested = Rendering(template_in(ROOT, "quickstart"), REQUIRED).of_type("AWS::CloudFormation::Stack").values()
+        for release, stack in itertools.product(RELEASES.keys() - {"eee2aa00"}, nested):  # the oldest one requires an upload
+            known = template_in(RELEASES[release], Path(stack["TemplateURL"]).stem).content["Parameters"]
+            self.assertEqual(set(), stack["Parameters"].keys() - known.keys(), release)

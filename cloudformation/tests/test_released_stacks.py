@@ -17,7 +17,7 @@ from typing import Any
 import pytest
 
 from operator_calls import results
-from test_templates import CHOICES, PSEUDO, ROOT, Rendering, Template, listed
+from test_templates import CHOICES, PSEUDO, ROOT, Rendering, Template, listed, renderings
 from tools import releases
 
 pytestmark = [pytest.mark.suite(name="scripts"), pytest.mark.thorough]
@@ -227,6 +227,14 @@ class ReleasedStacksTest(unittest.TestCase):
                 self.assertEqual(template.content["Resources"].keys(), {resource for stack in stacks for resource in stack.resources}, "add VARIANTS")
                 updates = [(stack, Rendering(template_in(ROOT, name), parameters_of_update(release, stack))) for stack in stacks]
                 self.assertEqual([], sorted({change for update in updates for change in update_changes(release, *update)}))
+
+    def test_theBundleOfTheLastReleaseKnowsEachOptionOfTheUserData(self) -> None:
+        """An update that only changes a parameter gives today's user data to the bundle that the stack has."""
+        known = set(re.findall(r"(?m)^etcd-aws setup (--[\w-]+)", (ROOT / "src/test/resources/released/interface/commands.txt").read_text()))
+        commands = [stack.user_data().rpartition("etcd-aws setup")[2] for name in ("etcd-peers", "etcd-proxy") for stack in renderings(name)]
+        used = {option for command in commands for option in re.findall(r" (--[\w-]+)", command)}
+        self.assertIn("--tls-authority", used)
+        self.assertEqual(set(), used - known)
 
     def test_theTerraformModulesKeepTheirVariablesResourcesAndOutputs(self) -> None:
         of_stack, of_resources = "terraform", "terraform/modules/members"
