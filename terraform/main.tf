@@ -80,8 +80,11 @@ resource "aws_cloudformation_stack" "etcd" {
   name         = var.name
   template_url = "https://${aws_s3_object.template.bucket}.s3.${data.aws_region.current.id}.${data.aws_partition.current.dns_suffix}/${aws_s3_object.template.key}"
   capabilities = ["CAPABILITY_IAM"]
-  # A parameter that is not set keeps the template's default.
-  parameters = { for name, value in local.parameters : name => try(join(",", value), tostring(value)) if value != null }
+  # A parameter that is not set keeps the template's default. So does AlarmEmail = "none".
+  parameters = {
+    for name, value in local.parameters : name => try(join(",", value), tostring(value))
+    if value != null && (name != "AlarmEmail" || value != "none")
+  }
 
   # A new group would be a new, empty cluster.
   policy_body = jsonencode({
@@ -100,6 +103,11 @@ resource "aws_cloudformation_stack" "etcd" {
   # Has no effect once the module's block is removed or renamed. See "Protect the cluster" in README.md.
   lifecycle {
     prevent_destroy = true
+
+    precondition {
+      condition     = var.Alarms == "no" || length(compact([var.AlarmEmail, var.AlarmTopicArn])) > 0
+      error_message = "The alarms would notify nobody, so a backup could fail for days. Set AlarmEmail or AlarmTopicArn. To notify nobody, set AlarmEmail = \"none\"."
+    }
   }
 }
 

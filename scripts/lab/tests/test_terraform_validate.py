@@ -55,7 +55,7 @@ WRONG: dict[str, dict[str, Any]] = {
 }
 UNFIT: dict[str, dict[str, Any]] = {
     "t4g.large does not have the architecture amd64": {"instance_type": "t4g.large"},
-    "The alarms would notify nobody": {"alarm_email": None},
+    "The alarms would notify nobody": {"alarm_email": None, "alarm_topic_arn": ""},
     "would stop the copy of the backup": {"earlier_backup": {"bucket": "bucket", "is_copied": True}},
     "a member needs 10 GiB of memory": {"database_quota_gib": 8},
 }
@@ -87,6 +87,15 @@ class ValidateTest(DirectoryTest):
         (arguments,) = re.findall(r"`terraform (import .*?)`", (ROOT / "terraform/README.md").read_text())
         self.root.shell(f"tofu {arguments}")
         self.assertEqual("etcd", self.root.resource("module.etcd.aws_cloudformation_stack.etcd")["name"])
+
+    def test_theReleasedModuleNotifiesNobodyOnlyOnRequest(self) -> None:
+        self.plan_snippet("terraform/README.md")
+        main = self.root.directory / "main.tf"
+        snippet = main.read_text()
+        main.write_text(snippet.replace('"ops@example.com"', "null"))
+        self.assertIn("The alarms would notify nobody", self.root.shell("tofu plan", code=1))
+        main.write_text(snippet.replace('"ops@example.com"', '"none"'))
+        self.assertNotIn("AlarmEmail", self.root.shell("tofu plan"))  # The template refuses that value.
 
     def test_theSnippetOfTheManualPlansACluster(self) -> None:
         self.assertEqual(["create"], self.plan_snippet("docs/terraform.md")["module.etcd.aws_autoscaling_group.members"])

@@ -277,7 +277,7 @@ variable "alarm_email" {
   }
 
   validation {
-    condition     = var.alarm_email != null || var.alarm_topic_arn != null
+    condition     = length(compact([var.alarm_email, var.alarm_topic_arn])) > 0
     error_message = "The alarms would notify nobody, so a backup could fail for days. Set alarm_email or alarm_topic_arn. To notify nobody, set alarm_email = \"none\"."
   }
 }
