@@ -9,7 +9,7 @@ resource "aws_cloudwatch_log_group" "deletion_protection" {
   tags                        = local.tags
 
   # These depend on everything else.
-  depends_on = [terraform_data.baseline, aws_autoscaling_group_tag.members, aws_cloudwatch_metric_alarm.members, aws_sns_topic_subscription.email]
+  depends_on = [terraform_data.baseline, terraform_data.upgraded, aws_autoscaling_group_tag.members, aws_cloudwatch_metric_alarm.members, aws_sns_topic_subscription.email]
 
   # Whatever replaces one of these must pass the guard, too.
   lifecycle {
