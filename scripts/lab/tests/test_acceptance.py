@@ -9,6 +9,7 @@ import subprocess
 from collections.abc import Callable
 
 import pytest
+import yaml
 
 from emulators.account_server import ACCOUNT, MODELS
 from emulators.operator_machine import OperatorTest
@@ -83,7 +84,7 @@ class CommandTest(StandInTest):
     def test_aGoodRunMayLoseItsLastWritesInTheRestoreAndLeavesOnlyTheThingsOfOthers(self) -> None:
         self.fleet.before = {"loss": lambda: self.lose(max), "reboot": self.fleet.fire_alarm}
         self.stub("sleep", "(($1 < 120)) || /bin/sleep 1")  # an alarm's history has whole seconds
-        self.assertIn("nothing is left of etcd-accept-", self.accept("--system", "debian-13", code=0))
+        self.assertRegex(self.accept("--system", "debian-13", code=0), "(?s)step 7.*S3 still deletes an earlier bucket.*nothing is left of etcd-accept-")
         self.assertEqual([PASSED] * 8, self.results())
         self.assertRegex(self.report.read_text(), r"(?s)debian-13, amd64.*restore latest \| passed \| \d+ s \| \d+\.\d s \| lost writes: 1,.*ami-12345678.*etcd-aws 1.2.3.*3.7.5")
         self.assertEqual([120], list(self.aws.lost_commands.values()))
@@ -119,6 +120,20 @@ class CommandTest(StandInTest):
         self.aws.volumes = [{"VolumeId": f"vol-{at}", "Size": 20, "State": "available", "cluster": f"etcd-accept-{str(at) * 8}-Peers"} for at in (0, 1)]
         self.assertIn("nothing is left", self.accept("--clean-up", "etcd-accept-11111111", code=0))
         self.assertEqual(["vol-0"], [each["VolumeId"] for each in self.aws.volumes])
+        self.assertEqual(self.of_others, self.inventory())
+
+    def test_aCancelledWorkflowCleansUpInAJobOfItsOwn(self) -> None:
+        """GitHub ends the steps of a cancelled job, so the name must come from an earlier job."""
+        jobs = yaml.safe_load((ROOT / ".github/workflows/acceptance.yml").read_text())["jobs"]
+        (choose,), (*_, clean_up) = jobs["name"]["steps"], jobs["clean-up"]["steps"]
+        (accept,) = (step for step in jobs["acceptance"]["steps"] if '--name "$NAME"' in step.get("run", ""))
+        self.assertEqual(["${{ needs.name.outputs.name }}"] * 2, [step["env"]["NAME"] for step in (accept, clean_up)])
+        self.assertIn("always()", jobs["clean-up"]["if"])
+        self.assertIn("acceptance", jobs["clean-up"]["needs"])
+
+        name = run("bash", "-ec", choose["run"], GITHUB_OUTPUT=os.devnull).strip().removeprefix("name=")
+        self.client("s3").create_bucket(Bucket=f"{name}-peers")
+        self.assertIn("nothing is left", run("env", "-C", self.sources, "bash", "-ec", clean_up["run"], NAME=name, **self.environment))
         self.assertEqual(self.of_others, self.inventory())
 
     def test_aGivenNameThatIsTakenIsLeftAlone(self) -> None:

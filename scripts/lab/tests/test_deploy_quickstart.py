@@ -154,6 +154,12 @@ class QuickstartTest(OperatorTest):
         self.assertEqual("eu-west-1", self.client("s3").get_bucket_location(Bucket=bucket)["LocationConstraint"])
         self.assertNotIn("s3 cp", self.calls.read_text())
 
+    def test_aBucketThatS3StillDeletesIsCreatedAgain(self) -> None:
+        once = '[[ $2 != {0} ]] || ! mkdir {1}/{0} 2>/dev/null || {{ echo "An error occurred ({2})" >&2; exit 254; }}\n'
+        late = once.format("create-bucket", self.directory, "OperationAborted") + once.format("put-public-access-block", self.directory, "NoSuchBucket")
+        self.stub("aws", late + (self.directory / "aws").read_text())
+        self.assertRegex(self.quickstart(*self.options, "--parameter", "WithProxy=no"), "(?s)S3 still deletes an earlier bucket.*put greeting hello")
+
     def test_anotherKindOfStackIsLeftAlone(self) -> None:
         self.aws.add_stack("etcd", "CREATE_COMPLETE")
         self.assertIn("exists, and is not a quickstart", self.quickstart(code=1))
