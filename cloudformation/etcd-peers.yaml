@@ -559,7 +559,7 @@ Resources:
                 Action: autoscaling:CreateOrUpdateTags
                 Resource: !Sub 'arn:${AWS::Partition}:autoscaling:${AWS::Region}:${AWS::AccountId}:autoScalingGroup:*:autoScalingGroupName/${AWS::StackName}'
                 Condition:
-                  ForAllValues:StringEquals: { 'aws:TagKeys': ['etcd-aws:cluster-id', 'etcd-aws:founders', 'etcd-aws:pause', 'etcd-aws:pause-seen', 'etcd-aws:backup'] }
+                  ForAllValues:StringLike: { 'aws:TagKeys': ['etcd-aws:cluster-id', 'etcd-aws:founders*', 'etcd-aws:pause', 'etcd-aws:pause-seen', 'etcd-aws:backup'] }
                   'Null': { 'aws:TagKeys': 'false' }
       Tags: [{ Key: 'etcd-aws:cluster', Value: !Ref 'AWS::StackName' }]
   # Permissions for `etcd-aws setup` at the first boot.

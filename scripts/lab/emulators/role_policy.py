@@ -34,8 +34,8 @@ class Access:
 
     def meets(self, operator: str, key: str, wanted: Any) -> bool:
         values = self.context.get(key, [])
-        if operator == "ForAllValues:StringEquals":
-            return set(values) <= set(wanted)
+        if operator == "ForAllValues:StringLike":
+            return all(any(fnmatchcase(value, pattern) for pattern in wanted) for value in values)
         return bool({"StringEquals": values == [wanted], "Null": (not values) == (wanted == "true")}[operator])
 
 

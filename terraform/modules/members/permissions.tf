@@ -48,8 +48,8 @@ locals {
         Action   = ["autoscaling:CreateOrUpdateTags"]
         Resource = [local.group_arn]
         Condition = {
-          "ForAllValues:StringEquals" = { "aws:TagKeys" = ["etcd-aws:cluster-id", "etcd-aws:founders", "etcd-aws:pause", "etcd-aws:pause-seen", "etcd-aws:backup"] }
-          Null                        = { "aws:TagKeys" = "false" }
+          "ForAllValues:StringLike" = { "aws:TagKeys" = ["etcd-aws:cluster-id", "etcd-aws:founders*", "etcd-aws:pause", "etcd-aws:pause-seen", "etcd-aws:backup"] }
+          Null                      = { "aws:TagKeys" = "false" }
         }
       },
       {

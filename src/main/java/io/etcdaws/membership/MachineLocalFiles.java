@@ -5,6 +5,7 @@ import io.etcdaws.membership.peersfile.EtcdStartLock;
 import io.etcdaws.membership.peersfile.NoteFile;
 import io.etcdaws.membership.peersfile.PeersFile;
 import io.etcdaws.membership.peersfile.PeersFileParser;
+import io.etcdaws.membership.peersfile.PeersFileWriteException;
 import io.etcdaws.membership.peersfile.RebuildHistory;
 import io.etcdaws.membership.peersfile.RestoreConfirmationFile;
 import io.etcdaws.membership.peersfile.StartNoteFile;
@@ -269,9 +270,14 @@ final class MachineLocalFiles implements LocalFiles {
     }
 
     @Override
-    public void noteFounding(InstanceId instance, ClusterId cluster) {
+    public void noteFounding(InstanceId instance, ClusterId cluster) throws IOException {
+        try {
+            peersFile.checkWritable();
+        } catch (IOException e) {
+            throw new IOException(PeersFileWriteException.explain(peersFileSettings.path(), e), e);
+        }
         String stamp = new UnusedDataDirectory(data).prepareFor(instance);
-        note(StartNote.Kind.FOUNDED, cluster, Threads.wallClock().getEpochSecond() + " " + stamp);
+        fileOf(StartNote.Kind.FOUNDED).write(cluster, Threads.wallClock().getEpochSecond() + " " + stamp);
     }
 
     @Override

@@ -304,12 +304,12 @@ public final class Recovery {
                 .isPresent();
     }
 
-    /** Whether nothing shows that a founder has run before: the group has no tag, or the founder has lost its note, or cannot see its data. */
+    /** Whether nothing shows that a founder has run before: the group has no tag, or the founder has neither its note nor its tag, or cannot see its data. */
     public boolean mayFormAgain() {
         return world.aws.tag.isEmpty()
                 && (world.aws.founders.isEmpty()
                         || !world.plan.dataSeen()
-                        || world.machines().stream().anyMatch(it -> it.hasLostNotes));
+                        || world.machines().stream().anyMatch(it -> it.hasLostNotes && it.isUnrecordedFounder));
     }
 
     /**

@@ -40,6 +40,17 @@ class StartGateSimulationTest {
         assertNoExcuse(lines, "MAJORITY_LOST");
     }
 
+    @Test
+    void foundersWithNewRootVolumesFormNoEmptyClusterWhileTheLastMemberReboots() {
+        List<String> lines = KeptSchedule.of(1, 3, Version.V3_5, 150_000, Option.ONE_SHOT)
+                .at(40_000, Kind.WIPE_BESIDE_REBOOT, 0, 100)
+                .at(40_000, Kind.LOSE_DISK, 1, 2)
+                .at(40_000, Kind.LOSE_DISK, 2, 2)
+                .assertAlwaysReaches(2, "its etcd leads", "LOSE_DISK", "has begun to form cluster");
+
+        assertNoExcuse(lines, "MAJORITY_LOST");
+    }
+
     @ParameterizedTest
     @CsvSource({"3, 1, HOOKS", "3, 1, ONE_SHOT", "5, 2, HOOKS"})
     void aQuorumOfTheFoundersFormsTheAnnouncedCluster(int nodes, int lost, Option option) {

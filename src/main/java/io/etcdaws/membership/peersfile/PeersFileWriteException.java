@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import java.util.Map;
 
 /** Tells the operator why the peers file cannot be written. */
-final class PeersFileWriteException extends IOException {
+public final class PeersFileWriteException extends IOException {
     /** Fixes for errors of the kernel. */
     private static final Map<String, String> REMEDIES = Map.of(
             "Read-only file system",
@@ -36,7 +36,7 @@ final class PeersFileWriteException extends IOException {
     }
 
     /** Returns a message that names the peers file, the cause of the failed write, and the fix. */
-    static String explain(Path path, Exception problem) {
+    public static String explain(Path path, Exception problem) {
         return "cannot write the peers file " + path + ": " + cause(path, problem);
     }
 

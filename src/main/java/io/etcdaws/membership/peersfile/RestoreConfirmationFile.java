@@ -14,11 +14,11 @@ public final class RestoreConfirmationFile {
         this.file = NoteFile.beside(peersFile, ".confirmed");
     }
 
-    /** Returns whether this node has confirmed a restore recently. A file that cannot be read counts as missing. */
+    /** Returns whether this node has confirmed a restore recently. If the file cannot be read, the time of its last change counts. */
     public boolean isRecent(Instant now) {
-        return file.read(text -> Instant.parse(text.split("\\s", 2)[0]))
-                .filter(at -> NoteFile.isWithin(StoppedEtcdExamination.CONFIRMATION_COUNTS_FOR, at, now))
-                .isPresent();
+        Instant at = file.read(text -> Instant.parse(text.split("\\s", 2)[0]))
+                .orElseGet(() -> Instant.ofEpochMilli(file.path().toFile().lastModified()));
+        return NoteFile.isWithin(StoppedEtcdExamination.CONFIRMATION_COUNTS_FOR, at, now);
     }
 
     public void write(Instant now) throws IOException {

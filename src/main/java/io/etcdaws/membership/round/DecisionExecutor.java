@@ -90,7 +90,7 @@ final class DecisionExecutor extends AbstractBehavior<DecisionExecutor.Command> 
 
     private record Tagged(Execute request, ActionOutcome outcome) implements Command {}
 
-    private record FoundingNoted(Execute request) implements Command {}
+    private record FounderRecorded(Execute request, ActionOutcome outcome) implements Command {}
 
     private record Written(PlaceFile task, PeersFileWriter.Result result) implements Command {}
 
@@ -158,7 +158,7 @@ final class DecisionExecutor extends AbstractBehavior<DecisionExecutor.Command> 
                 .onMessage(Observed.class, this::onObserved)
                 .onMessage(Execute.class, this::onExecute)
                 .onMessage(Tagged.class, this::onTagged)
-                .onMessage(FoundingNoted.class, it -> route(it.request()))
+                .onMessage(FounderRecorded.class, this::onFounderRecorded)
                 .onMessage(PlaceFile.class, this::onPlaceFile)
                 .onMessage(Written.class, this::onWritten)
                 .onMessage(CommandRan.class, this::onCommandRan)
@@ -183,11 +183,28 @@ final class DecisionExecutor extends AbstractBehavior<DecisionExecutor.Command> 
 
     private Behavior<Command> onExecute(Execute request) {
         noted = data.updateNotes(StartFacts.of(request.seen()), request.decision());
+        Optional<ClusterId> founded = tagRules(request).foundedBy(request.decision());
+        if (founded.isEmpty() || !(request.decision() instanceof WritePeersFile write)) {
+            return tagFirst(request);
+        }
+        progress.doing("tagging the group");
+        var replyTo = getContext().messageAdapter(ActionOutcome.class, it -> new FounderRecorded(request, it));
+        tagger.tell(new GroupTagger.RecordFounder(write.content(), founded.get(), request.seen(), replyTo));
+        return this;
+    }
+
+    private Behavior<Command> onFounderRecorded(FounderRecorded recorded) {
+        return isWritten(recorded.outcome())
+                ? tagFirst(recorded.request())
+                : reply(recorded.request().replyTo(), recorded.outcome());
+    }
+
+    private Behavior<Command> tagFirst(Execute request) {
         Optional<WriteTag> tag = tagRules(request)
                 .tagBefore(request.decision())
                 .filter(it -> it.tag().forming() || !triedToTag);
         if (tag.isEmpty()) {
-            return noteFounding(request);
+            return route(request);
         }
         triedToTag |= !tag.get().tag().forming();
         tag(tag.get(), request.seen(), getContext().messageAdapter(ActionOutcome.class, it -> new Tagged(request, it)));
@@ -196,22 +213,13 @@ final class DecisionExecutor extends AbstractBehavior<DecisionExecutor.Command> 
 
     private Behavior<Command> onTagged(Tagged tagged) {
         Execute request = tagged.request();
-        boolean written = tagged.outcome() instanceof ActionOutcome.GoOn it && it.ending() == Ending.GROUP_CALLED;
-        return written || !GroupTagRules.founds(request.decision())
-                ? noteFounding(request)
+        return isWritten(tagged.outcome()) || !GroupTagRules.founds(request.decision())
+                ? route(request)
                 : reply(request.replyTo(), tagged.outcome());
     }
 
-    private Behavior<Command> noteFounding(Execute request) {
-        Optional<ClusterId> founded = tagRules(request).foundedBy(request.decision());
-        if (founded.isEmpty()) {
-            return route(request);
-        }
-        getContext()
-                .pipeToSelf(
-                        data.noteFounding(request.seen().self().id(), founded.get()),
-                        (done, failure) -> new FoundingNoted(request));
-        return this;
+    private static boolean isWritten(ActionOutcome outcome) {
+        return outcome instanceof ActionOutcome.GoOn it && it.ending() == Ending.GROUP_CALLED;
     }
 
     private GroupTagRules tagRules(Execute request) {

@@ -8,9 +8,12 @@ import io.etcdaws.model.ActionResults.TagRefusal;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.aws.LocalNode;
-import io.etcdaws.model.tag.FoundersTag;
+import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.etcd.InitialCluster;
+import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.aws.AwsCallException;
 import io.etcdaws.platform.aws.GroupActions;
+import io.etcdaws.platform.files.FileErrors;
 import java.util.Optional;
 import java.util.concurrent.Executors;
 import org.apache.pekko.actor.typed.ActorRef;
@@ -22,13 +25,17 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Writes the tag that says which cluster the group has. */
+/** Writes the tag that says which cluster the group has, and the records of its founders. */
 final class GroupTagger extends AbstractBehavior<GroupTagger.Command> {
     private static final Logger log = LoggerFactory.getLogger(GroupTagger.class);
 
     sealed interface Command {}
 
     record Tag(WriteTag decision, Observation seen, ActorRef<ActionOutcome> replyTo) implements Command {}
+
+    /** Records on the disk, and then in AWS, that this node begins to form a cluster. */
+    record RecordFounder(InitialCluster file, ClusterId cluster, Observation seen, ActorRef<ActionOutcome> replyTo)
+            implements Command {}
 
     /** Says whether AWS has refused the tag, because the rules need to know that. It is sent before the outcome. */
     record Answer(Optional<TagRefusal> refusal) {}
@@ -60,6 +67,7 @@ final class GroupTagger extends AbstractBehavior<GroupTagger.Command> {
     public Receive<Command> createReceive() {
         return newReceiveBuilder()
                 .onMessage(Tag.class, this::onTag)
+                .onMessage(RecordFounder.class, this::onRecordFounder)
                 .onMessage(Noted.class, noted -> write(noted.request()))
                 .onMessage(Tagged.class, this::onTagged)
                 .onMessage(
@@ -87,24 +95,37 @@ final class GroupTagger extends AbstractBehavior<GroupTagger.Command> {
         String tag = request.decision().tag().toString();
         getContext()
                 .pipeToSelf(
-                        request.decision()
-                                .founders()
-                                .map(founders -> group.announce(self, name, tag, founders))
-                                .orElseGet(() -> group.record(self, name, tag)),
+                        group.record(self, name, tag),
                         (done, failure) ->
                                 failure == null ? new Tagged(request, done) : new NotTagged(request, failure));
         return this;
     }
 
-    /** A role may allow only the cluster's tag. That is enough while no founder is lost. */
-    private Behavior<Command> writeWithoutFounders(Tag request, AwsCallException why) {
+    private Behavior<Command> onRecordFounder(RecordFounder request) {
+        LocalNode self = request.seen().self();
+        ports.onDisk(() -> {
+                    ports.files().noteFounding(self.id(), request.cluster());
+                    return request.seen().group().name();
+                })
+                .thenCompose(name -> group.recordFounder(self, name, request.file(), request.cluster())
+                        .handle((done, failure) -> failure == null
+                                ? ActionOutcome.goOn(Ending.GROUP_CALLED, done)
+                                : founderNotTagged(AwsCallException.unwrap(failure))))
+                .exceptionally(failure -> ActionOutcome.failed(
+                        ExitCode.PEERS_FILE, "cannot begin to form the cluster: " + FileErrors.describe(failure)))
+                .thenAccept(request.replyTo()::tell);
+        return this;
+    }
+
+    /** A role may allow only the cluster's tag. The note on the disk is then the only record. */
+    private ActionOutcome founderNotTagged(AwsCallException why) {
+        if (why.retryable()) {
+            return postponed(why);
+        }
         log.warn(
-                "cannot write the tag {}, so a founder that is lost before etcd starts can keep the cluster from forming: {}",
-                FoundersTag.keyBeside(request.seen().group().tagKeys().own()),
+                "cannot record this founder in the group's tags, which guard the new cluster against lost founders and root volumes: {}",
                 why.getMessage());
-        WriteTag alone =
-                new WriteTag(request.decision().tag(), request.decision().reason());
-        return write(new Tag(alone, request.seen(), request.replyTo()));
+        return ActionOutcome.goOn(Ending.GROUP_CALLED, why.getMessage());
     }
 
     private Behavior<Command> onTagged(Tagged tagged) {
@@ -116,9 +137,6 @@ final class GroupTagger extends AbstractBehavior<GroupTagger.Command> {
     }
 
     private Behavior<Command> onNotTagged(Tag request, AwsCallException why) {
-        if (request.decision().founders().isPresent() && !why.retryable()) {
-            return writeWithoutFounders(request, why);
-        }
         failures = failures.after(request.decision());
         request.replyTo()
                 .tell(failures.isRefusal(request.decision(), why.retryable()) ? refused(request, why) : postponed(why));

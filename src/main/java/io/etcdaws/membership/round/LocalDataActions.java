@@ -3,6 +3,7 @@ package io.etcdaws.membership.round;
 import io.etcdaws.membership.round.ActionOutcome.Ending;
 import io.etcdaws.membership.round.ports.LocalFiles;
 import io.etcdaws.membership.round.ports.ReconcilerPorts;
+import io.etcdaws.membership.rules.GroupTagRules;
 import io.etcdaws.membership.rules.SecondClusterRules;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.settings.ForcedStartRules;
@@ -12,8 +13,6 @@ import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
-import io.etcdaws.model.aws.InstanceId;
-import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.StartNote;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.files.FileErrors;
@@ -75,15 +74,16 @@ record LocalDataActions(ReconcilerPorts ports) {
                     .ifPresent(cluster -> writes.add(() ->
                             files.note(StartNote.Kind.FORCED, cluster, ForcedStartRules.placeIn(facts.nextStart()))));
         }
+        if (facts.seen()
+                .filter(seen -> GroupTagRules.endsFounding(seen, decision))
+                .isPresent()) {
+            writes.add(() -> files.forget(StartNote.Kind.FOUNDED));
+        }
         SecondClusterRules.toNote(facts, decision)
                 .ifPresent(cluster -> writes.add(() -> files.note(StartNote.Kind.REFUSED, cluster, "")));
         return writes.isEmpty()
                 ? CompletableFuture.completedFuture(null)
                 : CompletableFuture.runAsync(() -> writes.forEach(Runnable::run), ports.blocking());
-    }
-
-    CompletionStage<Void> noteFounding(InstanceId instance, ClusterId cluster) {
-        return CompletableFuture.runAsync(() -> ports.files().noteFounding(instance, cluster), ports.blocking());
     }
 
     CompletionStage<ActionOutcome> setAside() {

@@ -104,15 +104,13 @@ public record FormClusterRules(Observation observation, DecisionPolicy policy) {
 
     /** A founder need not wait for the group, because the tag has fixed the initial cluster. */
     private Optional<Decision> formAnnouncedCluster() {
-        FounderRules rules = founders().orElse(null);
-        Optional<List<Entry>> found = founders().flatMap(FounderRules::findFounders);
-        if (rules == null || policy.bootstrap().overrulesTag() || (found.isPresent() && !rules.isLate())) {
-            return found.map(this::form);
-        }
-        String obstacle = found.isPresent()
-                ? "that was over an hour ago, so this founder may have lost its data with its root volume"
-                : "this instance is not one of its founders, or too few of them are left or known";
-        return Optional.of(awaitAnnounced(rules, obstacle));
+        String obstacle = "this instance is not one of its founders, or too few of them are left or known";
+        return founders()
+                .flatMap(FounderRules::findFounders)
+                .map(this::form)
+                .or(() -> founders()
+                        .filter(any -> !policy.bootstrap().overrulesTag())
+                        .map(it -> awaitAnnounced(it, obstacle)));
     }
 
     private Decision awaitAnnounced(FounderRules founders, String obstacle) {
@@ -188,8 +186,8 @@ public record FormClusterRules(Observation observation, DecisionPolicy policy) {
         return hasQuorum(members, observation::expects);
     }
 
-    private static boolean hasQuorum(List<Member> members, Predicate<Member> isLeft) {
-        return members.stream().filter(isLeft).count() >= ClusterView.quorumOf(members.size());
+    static <T> boolean hasQuorum(List<T> founders, Predicate<T> isLeft) {
+        return founders.stream().filter(isLeft).count() >= ClusterView.quorumOf(founders.size());
     }
 
     private Optional<Decision> waitForEarlierCluster() {

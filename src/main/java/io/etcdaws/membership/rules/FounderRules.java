@@ -22,27 +22,27 @@ import java.util.stream.Stream;
  * Lets only its founders form a cluster that the group's tag announces, and each of them only once. Such a cluster may have served. A founder that
  * starts for the first time has never voted, so it cannot take a write back.
  *
- * <p>Limit: until the announcement is old, a founder that has lost its note with its data cannot be told from one that starts for the first time. If
- * its data directory is unknown, it can also form the cluster again for {@link EarlierStart.Founding#RECENT}, because its etcd may not have started yet.
+ * <p>Limit: a founder whose data directory is unknown can form the cluster again for {@link EarlierStart.Founding#RECENT}, because its etcd may not have
+ * started yet.
  */
 record FounderRules(ClusterTag announced, Observation observation, DecisionPolicy policy) {
     /** The founders are searched among the subsets of this many instances. */
     private static final int MOST_SEARCHED = 10;
 
-    /** Returns whether etcd on this node may have voted in the announced cluster. */
+    /** Returns whether etcd on this node may have voted in the announced cluster. Only the founder's own note can show that it has not. */
     boolean mayHaveVoted() {
-        Optional<EarlierStart.Founding> founding = observation.files().earlier().founding();
-        return founding.filter(it -> it.note().mayConcern(Optional.of(ClusterId.parseHex(announced.cluster()))))
-                        .filter(it ->
+        ClusterId cluster = ClusterId.parseHex(announced.cluster());
+        boolean hasBegun =
+                observation.group().founders().hasBegun(observation.self().id(), cluster);
+        return !hasNeverServed()
+                && observation
+                        .files()
+                        .earlier()
+                        .founding()
+                        .filter(it -> it.note().mayConcern(Optional.of(cluster)))
+                        .map(it ->
                                 !it.untouched() || !(observation.dataDirectory().isEmpty() || it.recent()))
-                        .isPresent()
-                && !hasNeverServed();
-    }
-
-    /** Returns whether this node has no note that would show its vote, and has had the time to lose one with its root volume. */
-    boolean isLate() {
-        return observation.group().founders().old()
-                && observation.files().earlier().founding().isEmpty();
+                        .orElse(hasBegun);
     }
 
     /** Returns whether this node may start as this founder. An instance that only has its address may, if the cluster has no writes to lose. */
@@ -93,18 +93,15 @@ record FounderRules(ClusterTag announced, Observation observation, DecisionPolic
         return Stream.concat(known, subsets)
                 .filter(founders -> founders.contains(own) && announced.names(tags.idOf(founders)))
                 .findFirst()
-                .filter(this::haveQuorum);
+                .filter(founders -> FormClusterRules.hasQuorum(founders, this::isExpected));
     }
 
     private Entry entry(InstanceId instance, HostAddress address) {
         return new Entry(instance.value(), policy.peerUrl(address).text());
     }
 
-    private boolean haveQuorum(List<Entry> founders) {
-        long left = observation.group().expected().stream()
-                .filter(instance -> founders.stream()
-                        .anyMatch(it -> it.name().equals(instance.id().value())))
-                .count();
-        return left >= ClusterView.quorumOf(founders.size());
+    private boolean isExpected(Entry founder) {
+        return observation.group().expected().stream()
+                .anyMatch(it -> it.id().value().equals(founder.name()));
     }
 }

@@ -13,7 +13,6 @@ import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.InitialCluster;
-import io.etcdaws.model.tag.FoundersTag;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -29,15 +28,19 @@ public record GroupTagRules(Observation observation, DecisionPolicy policy) {
         return decision instanceof WritePeersFile && decision.reason().rule() == Rule.FORM_NEW_CLUSTER;
     }
 
+    /** Returns whether this node has noted its founding in vain, because AWS has refused to announce the cluster. */
+    public static boolean endsFounding(Observation seen, Decision decision) {
+        return decision instanceof Decision.Refuse
+                && decision.reason().rule() == Rule.FORM_NEW_CLUSTER
+                && seen.tagRefusal().isPresent();
+    }
+
     public Optional<WriteTag> tagBefore(Decision decision) {
         if (observation.tagRefusal().isPresent()) {
             return Optional.empty();
         }
-        Optional<FoundersTag> founders = decision instanceof WritePeersFile write
-                ? Optional.of(FoundersTag.of(write.content()))
-                : Optional.empty();
         return announcement(decision)
-                .map(tag -> new WriteTag(tag, founders, decision.reason()))
+                .map(tag -> new WriteTag(tag, decision.reason()))
                 .or(() -> ofServingCluster(decision));
     }
 

@@ -1,33 +1,30 @@
 package io.etcdaws.model.tag;
 
 import io.etcdaws.model.aws.InstanceId;
+import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.InitialCluster;
 import io.etcdaws.model.etcd.PeerUrl;
-import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
- * Holds the tag that lists the founders of an announced cluster. EC2 forgets the address of a terminated founder, and the others need it for their
- * member list. The tag proves nothing: a list counts only if it gives the announced id.
+ * Holds the tags about the founders of an announced cluster. One lists them, because EC2 forgets the address of a terminated founder, and the others
+ * need it for their member list. That list proves nothing: it counts only if it gives the announced id.
  *
- * @param old whether the tag says that it was written more than {@link #RECENT} ago
+ * @param begun the values of the tags in which each founder says that it begins. They outlast the founder's disks
  */
-public record FoundersTag(List<Founder> founders, boolean old) {
-    public static final FoundersTag NONE = new FoundersTag(List.of(), false);
+public record FoundersTag(List<Founder> founders, Set<String> begun) {
+    public static final FoundersTag NONE = new FoundersTag(List.of(), Set.of());
 
-    /** Long enough for the slowest first boot. */
-    private static final Duration RECENT = Duration.ofHours(1);
-
-    private static final String AT = "at=";
-
-    /** The longest value of a tag, without the time. */
-    private static final int LONGEST = 256 - "at=1767225600 ".length();
+    /** The longest value of a tag. */
+    private static final int LONGEST = 256;
 
     /** Names an instance, and the host in its peer URL. */
     public record Founder(InstanceId instance, HostAddress address) {
@@ -44,9 +41,10 @@ public record FoundersTag(List<Founder> founders, boolean old) {
             kept.remove(kept.size() - 1);
         }
         founders = List.copyOf(kept);
+        begun = Set.copyOf(begun);
     }
 
-    public static FoundersTag of(InitialCluster cluster) {
+    private static FoundersTag of(InitialCluster cluster) {
         return new FoundersTag(
                 cluster.entries().stream()
                         .flatMap(entry -> InstanceId.fromName(entry.name())
@@ -54,29 +52,46 @@ public record FoundersTag(List<Founder> founders, boolean old) {
                                         id, PeerUrl.parse(entry.peerUrl()).host()))
                                 .stream())
                         .toList(),
-                false);
+                Set.of());
     }
 
-    /** Returns the key of this tag for the cluster with this {@code group.cluster-tag}. */
-    public static String keyBeside(String clusterTagKey) {
+    /** Returns the key of the list for the cluster with this {@code group.cluster-tag}. */
+    private static String keyBeside(String clusterTagKey) {
         return clusterTagKey.equals("etcd-aws:cluster-id") ? "etcd-aws:founders" : clusterTagKey + ":founders";
     }
 
-    /** Reads the tag among those of a group. Words of another form are ignored. */
-    public static FoundersTag in(Map<String, String> tags, String clusterTagKey, Instant now) {
-        List<String> words =
-                List.of(tags.getOrDefault(keyBeside(clusterTagKey), "").split(" ", -1));
-        boolean old = words.stream()
-                .filter(word -> word.matches(AT + "\\d{1,12}"))
-                .map(word -> Instant.ofEpochSecond(Long.parseLong(word.substring(AT.length()))))
-                .anyMatch(at -> at.plus(RECENT).isBefore(now));
+    /** Reads these tags among those of a group. Words of another form are ignored. */
+    public static FoundersTag in(Map<String, String> tags, String clusterTagKey) {
+        String key = keyBeside(clusterTagKey);
         return new FoundersTag(
-                words.stream().flatMap(word -> parse(word).stream()).toList(), old);
+                Stream.of(tags.getOrDefault(key, "").split(" ", -1))
+                        .flatMap(word -> parse(word).stream())
+                        .toList(),
+                tags.entrySet().stream()
+                        .filter(tag -> tag.getKey().startsWith(key + ":"))
+                        .map(Map.Entry::getValue)
+                        .collect(Collectors.toSet()));
     }
 
-    /** Returns the value of the tag that is written at this time. */
-    public String writtenAt(Instant now) {
-        return AT + now.getEpochSecond() + " " + this;
+    /**
+     * Returns the tags that a founder writes before its peers file. Each founder has its own key, because AWS cannot change one tag from two nodes
+     * safely. The key has the founder's position, so a later cluster uses no further keys.
+     */
+    public static Map<String, String> toWrite(
+            String clusterTagKey, InstanceId founder, InitialCluster file, ClusterId cluster) {
+        String key = keyBeside(clusterTagKey);
+        int position =
+                file.entries().stream().map(InitialCluster.Entry::name).toList().indexOf(file.name()) + 1;
+        return new TreeMap<>(Map.of(key, text(of(file).founders()), key + ":" + position, mark(founder, cluster)));
+    }
+
+    /** Returns whether this instance may have got a peers file that forms this cluster. */
+    public boolean hasBegun(InstanceId founder, ClusterId cluster) {
+        return begun.contains(mark(founder, cluster));
+    }
+
+    private static String mark(InstanceId founder, ClusterId cluster) {
+        return founder + " " + cluster;
     }
 
     private static Optional<Founder> parse(String word) {
@@ -92,10 +107,5 @@ public record FoundersTag(List<Founder> founders, boolean old) {
 
     private static String text(List<Founder> founders) {
         return founders.stream().map(Founder::toString).collect(Collectors.joining(" "));
-    }
-
-    @Override
-    public String toString() {
-        return text(founders);
     }
 }

@@ -4,8 +4,9 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.etcdaws.model.aws.LifecycleTransition;
 import io.etcdaws.model.aws.LocalNode;
+import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.etcd.InitialCluster;
 import io.etcdaws.model.tag.FoundersTag;
-import io.etcdaws.platform.os.Threads;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
@@ -43,14 +44,13 @@ public final class AwsGroupActions implements GroupActions {
     }
 
     @Override
-    public CompletionStage<String> announce(LocalNode node, String group, String tag, FoundersTag founders) {
-        String key = settings.group().clusterTagKey();
+    public CompletionStage<String> recordFounder(LocalNode node, String group, InitialCluster file, ClusterId cluster) {
         return write(
                 node,
                 group,
-                List.of(
-                        tag(group, key, tag),
-                        tag(group, FoundersTag.keyBeside(key), founders.writtenAt(Threads.wallClock()))));
+                FoundersTag.toWrite(settings.group().clusterTagKey(), node.id(), file, cluster).entrySet().stream()
+                        .map(it -> tag(group, it.getKey(), it.getValue()))
+                        .toList());
     }
 
     @Override

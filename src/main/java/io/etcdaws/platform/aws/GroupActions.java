@@ -2,7 +2,8 @@ package io.etcdaws.platform.aws;
 
 import io.etcdaws.model.aws.LifecycleTransition;
 import io.etcdaws.model.aws.LocalNode;
-import io.etcdaws.model.tag.FoundersTag;
+import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.etcd.InitialCluster;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -13,8 +14,8 @@ public interface GroupActions {
     /** Sets the group's tag with its cluster. */
     CompletionStage<String> record(LocalNode node, String group, String tag);
 
-    /** Sets that tag and the list of the cluster's founders in one call, so that they belong together. */
-    CompletionStage<String> announce(LocalNode node, String group, String tag, FoundersTag founders);
+    /** Sets the tags that list the founders of a cluster, and say that this one begins to form it. */
+    CompletionStage<String> recordFounder(LocalNode node, String group, InitialCluster file, ClusterId cluster);
 
     /** Sets any tag of the group. */
     CompletionStage<String> setTag(LocalNode node, String group, String key, String value);

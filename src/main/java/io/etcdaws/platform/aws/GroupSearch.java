@@ -13,7 +13,6 @@ import io.etcdaws.model.tag.BackupLocationsTag;
 import io.etcdaws.model.tag.FoundersTag;
 import io.etcdaws.model.tag.OperatorPause;
 import io.etcdaws.platform.aws.AwsCallException.Kind;
-import io.etcdaws.platform.os.Threads;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -189,7 +188,7 @@ record GroupSearch(
                 weighted,
                 OperatorPause.in(tags),
                 BackupLocationsTag.in(tags, settings.group().clusterTagKey()),
-                FoundersTag.in(tags, settings.group().clusterTagKey(), Threads.wallClock()),
+                FoundersTag.in(tags, settings.group().clusterTagKey()),
                 ScalingGroup.TagKeys.in(tags, settings.group().clusterTagKey()),
                 group.suspendedProcesses().stream()
                         .flatMap(it -> ScalingProcess.named(it.processName()).stream())

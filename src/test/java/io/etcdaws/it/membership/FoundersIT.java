@@ -11,7 +11,9 @@ import io.etcdaws.it.Processes.Result;
 import io.etcdaws.it.WholeProgramTest;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.sandbox.aws.EmulatedOutage;
+import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
@@ -23,7 +25,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("founders")
 class FoundersIT extends WholeProgramTest {
     private static final String TAG = "etcd-aws:cluster-id";
-    private static final String FOUNDERS = "etcd-aws:founders";
     private static final int REFUSED = ExitCode.REFUSED.code();
 
     /** All nodes decide before any etcd starts, as in a new group. */
@@ -89,40 +90,36 @@ class FoundersIT extends WholeProgramTest {
         assertEnds(REFUSED, "beside the group's cluster", group.node(2).run("--once"));
     }
 
-    private static void letADayPass(LabGroup group) {
-        String list = group.cloud().tags().getOrDefault(FOUNDERS, "");
-        assertTrue(list.matches("at=\\d+ .+"), list);
-        long before = Long.parseLong(list.split("[= ]", 3)[1]) - 86_400;
-        group.cloud().tag(FOUNDERS, list.replaceFirst("\\d+", "" + before));
-    }
-
     @Test
     void foundersWithNewRootVolumesWaitForTheOneThatHasTheData() {
         LabGroup group = groupOf(3);
         group.nodes().forEach(LabNode::knowingItsData);
         formAndWrite(group.nodes());
-        letADayPass(group);
         group.nodes().forEach(LabNode::killEtcd);
 
         for (LabNode node : group.nodes().subList(0, 2)) {
             node.wipeData();
             Processes.run("rm " + node.peersFile() + "*");
-            assertEnds(REFUSED, "may have lost its data with its root volume", assertFormsNothing(node));
+            assertEnds(REFUSED, "has begun to form it before", assertFormsNothing(node));
             assertFalse(Files.exists(node.peersFile()));
         }
         group.node(2).onceSucceeds();
     }
 
     @Test
-    void lateFoundersFormTheClusterWithTheOneThatHasAnnouncedIt() {
-        LabGroup group = groupOf(3);
-        group.nodes().forEach(LabNode::knowingItsData);
-        group.node(0).onceSucceeds();
-        letADayPass(group);
+    void aFounderThatCannotWriteItsNoteAnnouncesNothingAndFormsTheClusterLater() throws IOException {
+        LabGroup group = groupOf(1);
+        LabNode node = group.node(0).knowingItsData();
+        Path note = Path.of(node.peersFile() + ".founded");
+        Files.createDirectories(note.resolve("obstacle"));
 
-        group.nodes().forEach(LabNode::decideAndStartEtcd);
+        assertEnds(ExitCode.PEERS_FILE.code(), "cannot begin to form the cluster", node.run("--once"));
+        assertFalse(Files.exists(node.peersFile()));
+        assertFalse(group.cloud().tags().containsKey(TAG));
 
-        LabGroup.awaitMembers(group.nodes());
+        Processes.run("rm -r " + note);
+        node.decideAndStartEtcd();
+        LabGroup.awaitHealthy(List.of(node));
     }
 
     @ParameterizedTest
@@ -198,6 +195,7 @@ class FoundersIT extends WholeProgramTest {
         Result refused = first.run("--once");
         assertEnds(REFUSED, "autoscaling:CreateOrUpdateTags", refused);
         assertEnds(REFUSED, "--force-empty-cluster", refused);
+        assertFalse(Files.exists(Path.of(first.peersFile() + ".founded")));
         assertFalse(Files.exists(first.peersFile()));
 
         first.decideAndStartEtcd("--force-empty-cluster");

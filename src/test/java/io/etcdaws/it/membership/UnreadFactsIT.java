@@ -296,6 +296,15 @@ class UnreadFactsIT extends WholeProgramTest {
     }
 
     @Test
+    void anEmptyFileSystemThatAScriptHasMountedIsAnEmptyBackup() {
+        LabNode node = groupOf(1).node(0).with("ETCD_AWS_SNAPSHOT_LOCATION", "/mnt/etcd");
+
+        start(new MachineView(node).after("mount -t tmpfs none /mnt"), node);
+
+        LabGroup.awaitHealthy(List.of(node));
+    }
+
+    @Test
     void aBackupThatIsNotMountedIsNoEmptyBackup() throws IOException {
         LabNode node = groupOf(1).node(0);
         Path point = Files.createDirectory(directory.resolve("mount-point"));
@@ -309,6 +318,15 @@ class UnreadFactsIT extends WholeProgramTest {
                 REFUSED,
                 "is not mounted",
                 new MachineView(node).after(configured).run("--once --timeout 8s"));
+        Files.writeString(point.resolve("README"), "a stray file");
+        Path units = Files.createDirectory(directory.resolve("units"));
+        Files.writeString(units.resolve("backup.mount"), "[Mount]\nWhat=server:/\nWhere=" + point + "\n");
+        MachineView withUnit = new MachineView(node)
+                .after("mount --bind " + units + " /etc/systemd/system")
+                .after("mount --bind " + point + " " + point);
+        assertEnds(REFUSED, "is not mounted", withUnit.run("--once --timeout 8s"));
+        node.with("ETCD_AWS_SNAPSHOT_LOCATION", "/mnt");
+        assertEnds(REFUSED, "is on the root volume", node.run("--once", "--timeout", "8s"));
         assertFalse(Files.exists(node.peersFile()));
 
         node.with("ETCD_AWS_SNAPSHOT_LOCATION", point.resolve("etcd").toString());

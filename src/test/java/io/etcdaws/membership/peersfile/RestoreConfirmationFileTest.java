@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,6 +35,14 @@ class RestoreConfirmationFileTest {
     void onlyTheFirstWordCounts(String text, boolean counts) throws IOException {
         Files.writeString(directory.resolve("peers.confirmed"), text + "\n");
         assertEquals(counts, file().isRecent(NOON));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"299, true", "300, false"})
+    void aFileThatCannotBeReadCountsFromItsLastChange(int secondsLater, boolean counts) throws IOException {
+        Files.setLastModifiedTime(Files.writeString(directory.resolve("peers.confirmed"), ""), FileTime.from(NOON));
+
+        assertEquals(counts, file().isRecent(NOON.plusSeconds(secondsLater)));
     }
 
     @Test

@@ -5,7 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.etcdaws.Calls;
 import io.etcdaws.model.aws.LifecycleTransition;
 import io.etcdaws.model.aws.LocalNode;
-import io.etcdaws.model.tag.FoundersTag;
+import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.etcd.InitialCluster;
 import io.etcdaws.platform.aws.GroupActions;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -37,8 +38,8 @@ final class FakeGroupActions implements GroupActions {
     }
 
     @Override
-    public CompletionStage<String> announce(LocalNode node, String group, String tag, FoundersTag founders) {
-        return record(node, group, tag + " with " + founders);
+    public CompletionStage<String> recordFounder(LocalNode node, String group, InitialCluster file, ClusterId cluster) {
+        return record(node, group, "founder of " + cluster);
     }
 
     @Override

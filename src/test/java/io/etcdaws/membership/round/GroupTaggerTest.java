@@ -10,20 +10,20 @@ import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.model.ActionResults;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.Observation;
-import io.etcdaws.model.tag.FoundersTag;
+import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.aws.AwsCallException;
 import io.etcdaws.platform.aws.AwsFailures;
 import io.etcdaws.platform.config.ReconcileSettings.Mode;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests what the reconciler learns from an attempt to tag the group. */
 class GroupTaggerTest extends ActorFixture {
@@ -62,23 +62,24 @@ class GroupTaggerTest extends ActorFixture {
         assertEquals(List.of("confirmation recorded"), files.done);
     }
 
-    @Test
-    void aRoleThatMayNotListTheFoundersStillAnnouncesTheCluster() {
-        var founders = FoundersTag.in(
-                Map.of("etcd-aws:founders", "i-0000000a=10.0.0.1"), "etcd-aws:cluster-id", Instant.EPOCH);
-        var decision = new Decision.WriteTag(
-                ClusterTag.parse("forming f0"), Optional.of(founders), Rule.FORM_NEW_CLUSTER.because("a reason"));
+    @ParameterizedTest
+    @CsvSource({"true, REFUSED", "false, GROUP_CALLED"})
+    void aFounderWaitsForItsTagUnlessTheRoleMayNotWriteIt(boolean mayPass, Ending ending) {
+        Scene scene = Scene.of("a").nodes("a not-serving");
+        var file = ((Decision.WritePeersFile) scene.decide()).content();
         spawn(GroupTagger.create(ports(Mode.ONCE), groupActions, answers.ref()))
-                .tell(new GroupTagger.Tag(
-                        decision, Scene.of("a").nodes("a not-serving").observation(), outcome.ref()));
+                .tell(new GroupTagger.RecordFounder(
+                        file, ClusterId.parseHex("f0"), scene.observation(), outcome.ref()));
 
         groupActions
-                .asked("record forming f0 with i-0000000a=10.0.0.1")
-                .completeExceptionally(AwsFailures.of(AwsCallException.Kind.DENIED, "not allowed"));
-        groupActions.asked("record forming f0").complete("tagged");
+                .asked("record founder of f0")
+                .completeExceptionally(
+                        mayPass
+                                ? AwsFailures.passing("CreateOrUpdateTags")
+                                : AwsFailures.of(AwsCallException.Kind.DENIED, "not allowed"));
 
-        answers.expectMessage(new GroupTagger.Answer(Optional.empty()));
-        expectOutcome(Ending.GROUP_CALLED);
+        expectOutcome(ending);
+        answers.expectNoMessage(Duration.ZERO);
     }
 
     @Test

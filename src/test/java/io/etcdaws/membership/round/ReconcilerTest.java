@@ -324,12 +324,15 @@ class ReconcilerTest extends ReconcilerFixture {
                 List.of(new InitialCluster.Entry("i-0000000a", "http://10.0.0.1:2380")),
                 BootstrapIdCalculator.token("etcd-cluster", List.of("i-0000000a"), Optional.empty()),
                 false));
-        var tagged = groupActions.asked("record forming " + founders + " with i-0000000a=10.0.0.1");
+        var recorded = groupActions.asked("record founder of " + founders);
+        assertEquals(List.of("founding noted"), files.done);
+        groupActions.expectNone();
+        recorded.complete("tagged");
+        var tagged = groupActions.asked("record forming " + founders);
         writer.expectNoMessage(Duration.ZERO);
 
         tagged.complete("tagged");
 
         expectWrite(State.NEW);
-        assertEquals(List.of("founding noted"), files.done);
     }
 }

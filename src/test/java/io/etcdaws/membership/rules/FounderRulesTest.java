@@ -12,7 +12,6 @@ import io.etcdaws.model.Observation;
 import io.etcdaws.model.etcd.StartNote;
 import io.etcdaws.model.tag.FoundersTag;
 import io.etcdaws.platform.config.Defaults;
-import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -35,6 +34,15 @@ class FounderRulesTest {
                 .tagBefore(scene.decide())
                 .map(it -> it.tag().toString())
                 .orElse("none");
+    }
+
+    private static FoundersTag writtenBy(Scene scene) {
+        var decision = assertInstanceOf(Decision.WritePeersFile.class, scene.decide());
+        var cluster = new GroupTagRules(scene.observation(), scene.policy())
+                .foundedBy(decision)
+                .orElseThrow();
+        return FoundersTag.in(
+                FoundersTag.toWrite("key", scene.observation().self().id(), decision.content(), cluster), "key");
     }
 
     private static String announcement() {
@@ -73,11 +81,7 @@ class FounderRulesTest {
     void theListBesideTheTagSuppliesLostFoundersButProvesNothing(
             String self, String instances, String listed, boolean forms) {
         Scene scene = stopped(self, instances).tag(announcement());
-        Scene earlier = stopped(listed.substring(0, 1), listed);
-        FoundersTag list = new GroupTagRules(earlier.observation(), earlier.policy())
-                .tagBefore(earlier.decide())
-                .flatMap(Decision.WriteTag::founders)
-                .orElseThrow();
+        FoundersTag list = writtenBy(stopped(listed.substring(0, 1), listed));
         Observation seen =
                 Defaults.of(scene.observation()).with("group.founders", list).build();
 
@@ -122,13 +126,20 @@ class FounderRulesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"false, false, write new", "true, true, write new", "true, false, wait until safe"})
-    void afterAnHourOnlyAFounderWithItsNoteBegins(boolean old, boolean noted, String decided) {
+    @CsvSource({
+        "b, none, write new",
+        "a, none, wait until safe",
+        "a, untouched, write new",
+        "a, touched, wait until safe",
+        "b, touched, wait until safe"
+    })
+    void aFounderThatHasBegunNeedsItsNoteToBeginAgain(String begun, String note, String decided) {
         Scene scene = stopped("a", "a b c").tag(announcement()).data("empty");
-        var founding = new EarlierStart.Founding(new StartNote(Optional.empty(), "", "note"), true, false);
+        var founding =
+                new EarlierStart.Founding(new StartNote(Optional.empty(), "", "note"), note.equals("untouched"), false);
         Observation seen = Defaults.of(scene.observation())
-                .with("group.founders", new FoundersTag(List.of(), old))
-                .with("files.earlier.founding", Optional.of(founding).filter(any -> noted))
+                .with("group.founders", writtenBy(stopped(begun, "a b c")))
+                .with("files.earlier.founding", Optional.of(founding).filter(any -> !note.equals("none")))
                 .build();
 
         assertEquals(decided, Decisions.kind(Decider.decide(seen, scene.policy())));

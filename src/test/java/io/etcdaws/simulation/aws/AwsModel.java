@@ -10,6 +10,7 @@ import io.etcdaws.model.aws.LifecycleTransition;
 import io.etcdaws.model.aws.ScalingProcess;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.HostAddress;
+import io.etcdaws.model.etcd.InitialCluster;
 import io.etcdaws.model.tag.BackupLocationsTag;
 import io.etcdaws.model.tag.FoundersTag;
 import io.etcdaws.model.tag.OperatorPause;
@@ -59,6 +60,7 @@ public final class AwsModel {
 
     private final WarmPoolModel warmPool;
     private final Map<String, String> otherTags = new HashMap<>();
+    private final Map<String, List<InstanceId>> foundersOf = new HashMap<>();
     private int launched;
 
     /** The desired capacity, in instances. */
@@ -210,13 +212,25 @@ public final class AwsModel {
         changed();
     }
 
-    /** Writes a tag together with the list of its founders. */
-    public void announce(SimulatedInstance announcer, String cluster, FoundersTag list) {
-        otherTags.put(FoundersTag.keyBeside(ScalingGroup.TagKeys.DEFAULT.own()), list.writtenAt(inSeconds()));
+    public void recordFounder(SimulatedInstance founder, InitialCluster file, ClusterId cluster) {
+        otherTags.putAll(FoundersTag.toWrite(ScalingGroup.TagKeys.DEFAULT.own(), founder.id, file, cluster));
+        foundersOf.put(
+                cluster.toString(),
+                file.entries().stream()
+                        .flatMap(it -> InstanceId.fromName(it.name()).stream())
+                        .toList());
+        changed();
+    }
+
+    /** Writes a tag for a node. */
+    public void tag(SimulatedInstance announcer, String cluster) {
         tag(cluster);
+        ClusterTag written = ClusterTag.parse(cluster);
+        if (!written.forming() || !foundersOf.containsKey(written.cluster())) {
+            return;
+        }
         // The announcer may have seen an earlier group.
-        announcedTo =
-                list.founders().stream().map(FoundersTag.Founder::instance).toList();
+        announcedTo = foundersOf.get(written.cluster());
         if (foundersToLose > 0) {
             List<SimulatedInstance> lost = Stream.concat(Stream.of(announcer), inGroup())
                     .distinct()
@@ -583,7 +597,7 @@ public final class AwsModel {
                         weights,
                         OperatorPause.in(otherTags),
                         BackupLocationsTag.in(otherTags, ScalingGroup.TagKeys.DEFAULT.own()),
-                        FoundersTag.in(otherTags, ScalingGroup.TagKeys.DEFAULT.own(), inSeconds()),
+                        FoundersTag.in(otherTags, ScalingGroup.TagKeys.DEFAULT.own()),
                         ScalingGroup.TagKeys.DEFAULT,
                         Set.copyOf(suspended))));
         while (history.size() > 1 && history.getFirst().at() < world.time.now() - 2 * REMEMBERED) {

@@ -78,6 +78,9 @@ public final class SimulatedInstance {
     /** Whether it has lost the directory of the peers file. */
     public boolean hasLostNotes;
 
+    /** Whether AWS has refused the tag that says that it begins to form a cluster. */
+    public boolean isUnrecordedFounder;
+
     /** What goes wrong when the program reads on this machine. */
     public final Set<LocalReadFault> readFaults = new HashSet<>();
 

@@ -8,8 +8,9 @@ import io.etcdaws.model.aws.LifecycleState;
 import io.etcdaws.model.aws.LifecycleTransition;
 import io.etcdaws.model.aws.LocalNode;
 import io.etcdaws.model.aws.TerminationNotice;
+import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.HostAddress;
-import io.etcdaws.model.tag.FoundersTag;
+import io.etcdaws.model.etcd.InitialCluster;
 import io.etcdaws.platform.aws.AwsCallException;
 import io.etcdaws.platform.aws.AwsCallException.Kind;
 import io.etcdaws.platform.aws.AwsFailures;
@@ -123,23 +124,32 @@ record AwsPort(Simulation world, Program program) implements GroupSource, GroupA
 
     @Override
     public CompletionStage<String> record(LocalNode node, String group, String tag) {
-        return tag(node, tag, () -> world.aws.tag(tag));
-    }
-
-    @Override
-    public CompletionStage<String> announce(LocalNode node, String group, String tag, FoundersTag founders) {
-        return tag(node, tag, () -> world.aws.announce(program.machine, tag, founders));
-    }
-
-    private CompletionStage<String> tag(LocalNode node, String tag, Runnable write) {
         return act(() -> {
             if (world.calls.tagRefused) {
-                throw AwsFailures.of(Kind.DENIED, "autoscaling:CreateOrUpdateTags was denied");
+                throw tagDenied();
             }
             world.note(node.id().value(), "tagged the group");
-            write.run();
+            world.aws.tag(program.machine, tag);
             return "the tag is " + tag;
         });
+    }
+
+    /** Takes no time. A crash before or after it, and a lost answer, happen with the note and the announcement. */
+    @Override
+    public CompletionStage<String> recordFounder(LocalNode node, String group, InitialCluster file, ClusterId cluster) {
+        if (!program.alive()) {
+            return new CompletableFuture<>();
+        }
+        if (world.calls.tagRefused) {
+            program.machine.isUnrecordedFounder = true;
+            return CompletableFuture.failedFuture(tagDenied());
+        }
+        world.aws.recordFounder(program.machine, file, cluster);
+        return CompletableFuture.completedFuture("the founder is recorded");
+    }
+
+    private static AwsCallException tagDenied() {
+        return AwsFailures.of(Kind.DENIED, "autoscaling:CreateOrUpdateTags was denied");
     }
 
     @Override

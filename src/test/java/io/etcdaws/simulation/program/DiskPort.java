@@ -319,9 +319,12 @@ record DiskPort(Simulation world, Program program) implements PeersFile, LocalFi
     }
 
     @Override
-    public void noteFounding(InstanceId instance, ClusterId cluster) {
+    public void noteFounding(InstanceId instance, ClusterId cluster) throws IOException {
         note(StartNote.Kind.FOUNDED, cluster, "");
-        if (program.alive() && !program.machine.fileUnwritable) {
+        if (program.machine.fileUnwritable) {
+            throw new IOException("No space left on device");
+        }
+        if (program.alive()) {
             program.machine.foundedAt = world.time.now();
             program.machine.changesAtFounding = program.machine.directoryChanges;
         }

@@ -148,8 +148,8 @@ public interface LocalFiles {
     /** Stores a note. A failure is only logged, because the decision must still be carried out. */
     void note(StartNote.Kind kind, ClusterId cluster, String detail);
 
-    /** Stores the note of a founder, with the present state of the data directory. */
-    void noteFounding(InstanceId instance, ClusterId cluster);
+    /** Stores the note of a founder, with the present state of the data directory. Fails if the note or the peers file cannot be written. */
+    void noteFounding(InstanceId instance, ClusterId cluster) throws IOException;
 
     /** Deletes a note. A failure is only logged, because the next proof deletes it, too. */
     void forget(StartNote.Kind kind);

@@ -10,8 +10,6 @@ import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.LifecycleTransition;
 import io.etcdaws.model.etcd.InitialCluster;
 import io.etcdaws.model.etcd.Member;
-import io.etcdaws.model.tag.FoundersTag;
-import java.util.Optional;
 
 /** What this node does next, as plain data with its reason. {@code DecisionExecutor} carries it out, and {@code DecisionJson} shows it. */
 public sealed interface Decision {
@@ -147,16 +145,8 @@ public sealed interface Decision {
         }
     }
 
-    /**
-     * Record on the group which cluster it has.
-     *
-     * @param founders present if the tag announces a cluster
-     */
-    record WriteTag(ClusterTag tag, Optional<FoundersTag> founders, DecisionReason reason) implements Decision {
-        public WriteTag(ClusterTag tag, DecisionReason reason) {
-            this(tag, Optional.empty(), reason);
-        }
-
+    /** Record on the group which cluster it has. */
+    record WriteTag(ClusterTag tag, DecisionReason reason) implements Decision {
         /** Returns whether the tag says that this instance has no data that could start beside a restore. */
         public boolean confirmsRestoreFor(InstanceId instance) {
             return tag.restore().filter(it -> it.fenced().contains(instance)).isPresent();

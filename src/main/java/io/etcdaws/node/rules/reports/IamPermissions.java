@@ -27,7 +27,7 @@ public record IamPermissions(String partition, String region, String account, St
         if (tagsGroup) {
             statements.add(tag(
                     "etcd-aws:cluster-id",
-                    "etcd-aws:founders",
+                    "etcd-aws:founders*",
                     "etcd-aws:pause",
                     "etcd-aws:pause-seen",
                     "etcd-aws:backup"));
@@ -42,12 +42,12 @@ public record IamPermissions(String partition, String region, String account, St
                 "autoscaling:DescribeAutoScalingInstances",
                 "autoscaling:DescribeAutoScalingGroups",
                 "ec2:DescribeInstances");
-        return tagsGroup ? List.of(see, tag("etcd-aws:cluster-id", "etcd-aws:founders")) : List.of(see);
+        return tagsGroup ? List.of(see, tag("etcd-aws:cluster-id", "etcd-aws:founders*")) : List.of(see);
     }
 
     private IamStatement tag(String... keys) {
         return allow("TagTheGroup", groupArn(), "autoscaling:CreateOrUpdateTags")
-                .onlyIf("ForAllValues:StringEquals", "aws:TagKeys", keys)
+                .onlyIf("ForAllValues:StringLike", "aws:TagKeys", keys)
                 .onlyIf("Null", "aws:TagKeys", "false");
     }
 
