@@ -1,9 +1,11 @@
 package io.etcdaws.model;
 
 import io.etcdaws.model.DataDirectory.Identity;
+import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.model.time.MonotonicTime;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Holds what a node knows about its own member's data, from comparing it with the other voters. It says nothing about a later member of this node, so
@@ -12,6 +14,7 @@ import java.util.Optional;
  * @param of is the member that was compared. It is empty before the first comparison
  * @param agreedAt says when the last comparison began in which it agreed. It is empty if this process has seen none
  * @param evidence holds what the last comparison with a verdict has read, one fact per line
+ * @param outvoted holds all members whose data differed from that of the majority in that comparison
  * @param disputed says whether other members have contradicted this one since, and no majority has decided who is right
  */
 public record OwnDataAgreement(
@@ -19,6 +22,7 @@ public record OwnDataAgreement(
         Optional<Identity> of,
         Optional<MonotonicTime> agreedAt,
         List<String> evidence,
+        Set<MemberId> outvoted,
         boolean disputed) {
     public static final OwnDataAgreement UNKNOWN =
             new OwnDataAgreement(Verdict.UNKNOWN, Optional.empty(), Optional.empty(), List.of());
@@ -36,11 +40,12 @@ public record OwnDataAgreement(
 
     public OwnDataAgreement(
             Verdict verdict, Optional<Identity> of, Optional<MonotonicTime> agreedAt, List<String> evidence) {
-        this(verdict, of, agreedAt, evidence, false);
+        this(verdict, of, agreedAt, evidence, Set.of(), false);
     }
 
     public OwnDataAgreement {
         evidence = List.copyOf(evidence);
+        outvoted = Set.copyOf(outvoted);
     }
 
     /**
@@ -68,7 +73,7 @@ public record OwnDataAgreement(
     }
 
     public OwnDataAgreement inDispute(boolean undecided) {
-        return new OwnDataAgreement(verdict, of, agreedAt, evidence, undecided);
+        return new OwnDataAgreement(verdict, of, agreedAt, evidence, outvoted, undecided);
     }
 
     public boolean isProvenToDiffer(Identity member) {

@@ -2,9 +2,11 @@ package io.etcdaws.model;
 
 import io.etcdaws.model.DataDirectory.Identity;
 import io.etcdaws.model.etcd.FreeDiskSpace;
+import io.etcdaws.model.etcd.MemberId;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * What a closer look at this node's etcd and its data has found. A round only takes that look if it has a reason.
@@ -59,8 +61,8 @@ public record StoppedEtcdExamination(
         }
     }
 
-    /** What is wrong with the data of a member. The evidence says what was found. */
-    public record Flaw(Kind kind, Identity of, List<String> evidence) {
+    /** What is wrong with the data of a member. The evidence says what was found. The data of the {@code outvoted} members is wrong, too. */
+    public record Flaw(Kind kind, Identity of, List<String> evidence, Set<MemberId> outvoted) {
         public enum Kind {
             /** The data has failed its trial start, see {@link TrialStartResult}. */
             DAMAGED,
@@ -74,6 +76,11 @@ public record StoppedEtcdExamination(
 
         public Flaw {
             evidence = List.copyOf(evidence);
+            outvoted = Set.copyOf(outvoted);
+        }
+
+        public Flaw(Kind kind, Identity of, List<String> evidence) {
+            this(kind, of, evidence, Set.of());
         }
 
         public static Flaw damage(Identity of, String evidence) {
@@ -84,7 +91,7 @@ public record StoppedEtcdExamination(
             return agreement
                     .of()
                     .filter(agreement::isProvenToDiffer)
-                    .map(own -> new Flaw(Kind.DIFFERS, own, agreement.evidence()));
+                    .map(own -> new Flaw(Kind.DIFFERS, own, agreement.evidence(), agreement.outvoted()));
         }
 
         /** Without hashes, which change with every comparison. */

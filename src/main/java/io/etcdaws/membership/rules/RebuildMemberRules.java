@@ -138,7 +138,8 @@ public final class RebuildMemberRules {
                 || view.marginWhileAway(own.id(), view::isReachable) < 0) {
             return Optional.empty();
         }
-        return LeaveClusterRules.chooseNextLeader(own, view, voter -> true)
+        return LeaveClusterRules.chooseNextLeader(
+                        own, view, voter -> !flaw.outvoted().contains(voter.id()))
                 .map(next -> new TransferLeadership(
                         next, view, Rule.REBUILD_MEMBER.because(problem() + ", and its member is the leader")));
     }
@@ -203,6 +204,7 @@ public final class RebuildMemberRules {
     /** Returns why the member cannot be rebuilt now, with the fix, or empty if it can. */
     private Optional<Problem> findObstacle(Member own, ClusterView view) {
         return checkOtherVoters(own, view)
+                .or(() -> checkLeader(view))
                 .or(() -> checkVersion(view))
                 .or(() -> checkSetting(own))
                 .or(this::checkLimit)
@@ -232,6 +234,16 @@ public final class RebuildMemberRules {
                 .map(voter -> new Problem(
                         voter + " is not healthy and up to date",
                         Fix.of("bring back " + voter + ". If its data is bad, too, " + RUNBOOK)));
+    }
+
+    /** Returns an obstacle if the new member could copy wrong data from the leader. A single wrong leader passes the leadership on as it leaves. */
+    private Optional<Problem> checkLeader(ClusterView view) {
+        return view.leader()
+                .filter(leader ->
+                        flaw.outvoted().contains(leader) && flaw.outvoted().size() > 1)
+                .map(leader -> new Problem(
+                        "its new member could copy wrong data from the leader",
+                        Fix.of("wait until periodic mode on the leader's node has transferred the leadership")));
     }
 
     /** Returns an obstacle if the installed etcd has another version than the cluster, because the data may not say which version has written it. */

@@ -13,6 +13,7 @@ import io.etcdaws.model.check.Condition;
 import io.etcdaws.platform.config.Defaults;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -158,6 +159,34 @@ class RebuildMemberRulesTest {
         Scene scene = scene("differs", "a voter; b voter; c leader; d not-serving");
 
         assertDecides("rebuild-member", "transfer leadership to a", "is the leader", scene);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            a leader; b voter; c voter; d voter; e voter | remove c
+            a voter; b voter; c voter; d leader; e voter | stays
+            a voter; b voter; c leader; d voter; e voter | transfer leadership to e
+            """)
+    void ofTwoWrongMembersNoneIsRebuiltFromTheOther(String nodes, String decided) {
+        Scene scene = scene("differs", nodes);
+        StoppedEtcdExamination found = Defaults.of(scene.observation().examination())
+                .with(
+                        "flaw",
+                        scene.observation()
+                                .examination()
+                                .flaw()
+                                .map(it -> new StoppedEtcdExamination.Flaw(
+                                        it.kind(),
+                                        it.of(),
+                                        it.evidence(),
+                                        Set.of(Lines.memberId("3"), Lines.memberId("4")))))
+                .build();
+
+        assertEquals(
+                decided,
+                RebuildMemberRules.decide(scene.observation().with(found), scene.policy())
+                        .map(Decisions::format)
+                        .orElse("stays"));
     }
 
     @Test

@@ -144,7 +144,8 @@ public record ComparisonFindings(
 
     private OwnDataAgreement verdict(
             Verdict verdict, Optional<MonotonicTime> agreedAt, MemberDataComparison comparison) {
-        return new OwnDataAgreement(verdict, agreement.of(), agreedAt, comparison.evidence());
+        return new OwnDataAgreement(
+                verdict, agreement.of(), agreedAt, comparison.evidence(), ids(comparison.differing()), false);
     }
 
     private boolean hasOwn(List<Member> members) {

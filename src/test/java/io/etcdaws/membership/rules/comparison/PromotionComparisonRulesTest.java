@@ -19,6 +19,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -71,7 +72,9 @@ class PromotionComparisonRulesTest {
         Identity own = new Identity(Samples.A.id(), scene.view().id());
 
         PromotionCheckResult check = compare(
-                scene, hashes, new OwnDataAgreement(verdict, Optional.of(own), Optional.empty(), List.of(), disputed));
+                scene,
+                hashes,
+                new OwnDataAgreement(verdict, Optional.of(own), Optional.empty(), List.of(), Set.of(), disputed));
 
         assertEquals(stays, check.undecided().isPresent());
     }
