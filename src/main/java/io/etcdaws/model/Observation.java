@@ -174,6 +174,11 @@ public record Observation(
         return files.peersFile() != PeersFileState.MISSING;
     }
 
+    /** Returns whether etcd may have run on this node, with data that etcd-aws cannot see. */
+    public boolean mayHideData() {
+        return peersFilePresent() && dataDirectory().isUnknown();
+    }
+
     public Optional<LifecycleState> lifecycle() {
         return group.find(self.id()).flatMap(Instance::lifecycle);
     }

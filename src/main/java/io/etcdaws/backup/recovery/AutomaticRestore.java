@@ -116,7 +116,7 @@ final class AutomaticRestore implements RestoreExecutor.Gate {
                 + " as cluster " + restored;
         audit.tried(
                 rule.seen(),
-                new Intervention("recover", text, lost, reason),
+                new Intervention("recover", text, lost.members(), reason),
                 new ChangeOutcome.Changed(
                         List.of(), "all nodes have given up the old data, and etcd starts with the restored data"));
     }

@@ -93,6 +93,6 @@ public record SlowLeaderEvidence(
                 .toList();
         DecisionReason reason = new DecisionReason(
                 Rule.LEAVE_SLOW_DISK, "the leader's disk is slow, and that of " + to + " is healthy", evidence);
-        return new Move(to, new Intervention("transfer", "transfer the leadership to " + to, view, reason));
+        return new Move(to, new Intervention("transfer", "transfer the leadership to " + to, view.members(), reason));
     }
 }

@@ -12,7 +12,7 @@ public interface InterventionListener {
 
     /** Makes a blocking call to etcd, and reports its outcome to {@link #tried}. */
     default void carryOut(Observation seen, Intervention intervention, Runnable call) {
-        ChangeOutcome outcome = new ChangeOutcome.Changed(intervention.basis().members(), "etcd confirmed it");
+        ChangeOutcome outcome = new ChangeOutcome.Changed(intervention.members(), "etcd confirmed it");
         try {
             call.run();
         } catch (EtcdException e) {

@@ -3,6 +3,7 @@ package io.etcdaws.membership.report;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import io.etcdaws.model.etcd.Member;
+import io.etcdaws.platform.Json;
 import java.util.List;
 
 /** Members as JSON, with ids as in etcd's logs. */
@@ -15,17 +16,11 @@ public final class MembersJson {
             JsonObject json = new JsonObject();
             json.addProperty("id", member.id().toString());
             json.addProperty("name", member.name());
-            json.add("peerUrls", texts(member.peerUrlTexts()));
-            json.add("clientUrls", texts(member.clientUrls()));
+            json.add("peerUrls", Json.tree(member.peerUrlTexts()));
+            json.add("clientUrls", Json.tree(member.clientUrls()));
             json.addProperty("learner", member.learner());
             array.add(json);
         }
-        return array;
-    }
-
-    public static JsonArray texts(List<String> texts) {
-        JsonArray array = new JsonArray();
-        texts.forEach(array::add);
         return array;
     }
 }

@@ -2,15 +2,14 @@ package io.etcdaws.membership.report;
 
 import com.google.gson.JsonObject;
 import io.etcdaws.membership.change.ChangeOutcome;
-import io.etcdaws.membership.change.ChangeOutcome.Changed;
 import io.etcdaws.membership.rules.decision.Decision.ChangeMembership;
 import io.etcdaws.membership.rules.decision.DecisionReason;
+import io.etcdaws.membership.rules.decision.Intervention;
 import io.etcdaws.model.MembershipChange;
 import io.etcdaws.model.aws.LocalNode;
 import io.etcdaws.model.etcd.Member;
 import java.time.Instant;
 import java.util.List;
-import java.util.Locale;
 
 /**
  * The record of a membership change that was tried.
@@ -32,42 +31,11 @@ public record MembershipAuditRecord(Instant at, LocalNode who, ChangeMembership 
         return decision.basis().members();
     }
 
-    /** Returns this record as one line of JSON, with members as etcd lists them and ids as etcd logs them. */
-    public String toJson() {
-        return asJson().toString();
-    }
-
-    /** Returns this record as a JSON tree, with the content of {@link #toJson}. */
+    /** Returns this record with members as etcd lists them, and ids as etcd logs them. */
     public JsonObject asJson() {
-        JsonObject changed = new JsonObject();
-        changed.addProperty("kind", change().kind().toString());
-        changed.addProperty("text", change().toString());
-        change().changedMember().ifPresent(member -> changed.addProperty("member", member.toString()));
-        return asJson(at, who, changed, before(), reason(), outcome);
-    }
-
-    public static JsonObject asJson(
-            Instant at,
-            LocalNode who,
-            JsonObject change,
-            List<Member> before,
-            DecisionReason reason,
-            ChangeOutcome outcome) {
-        JsonObject json = new JsonObject();
-        json.addProperty("at", at.toString());
-        JsonObject node = new JsonObject();
-        node.addProperty("instance", who.id().value());
-        node.addProperty("address", who.address().host());
-        node.addProperty("zone", who.zone());
-        json.add("who", node);
-        json.add("change", change);
-        json.add("before", MembersJson.of(before));
-        json.add("after", MembersJson.of(outcome instanceof Changed changed ? changed.after() : before));
-        json.addProperty("rule", reason.rule().toString());
-        json.addProperty("why", reason.why());
-        json.add("evidence", MembersJson.texts(reason.evidence()));
-        json.addProperty("outcome", outcome.kind().name().toLowerCase(Locale.ROOT));
-        json.addProperty("detail", outcome.detail());
+        Intervention as = new Intervention(change().kind().toString(), change().toString(), before(), reason());
+        JsonObject json = new InterventionAuditRecord(at, who, as, outcome).asJson();
+        change().changedMember().ifPresent(it -> json.getAsJsonObject("change").addProperty("member", it.toString()));
         return json;
     }
 }

@@ -385,14 +385,10 @@ final class DecisionExecutor extends AbstractBehavior<DecisionExecutor.Command> 
 
     private Behavior<Command> onDrain(Drain request) {
         drain = Optional.of(request);
-        if (!isCommandRunning()) {
+        if (runningCommands == 0) {
             request.replyTo().tell(new Drained());
         }
         return this;
-    }
-
-    private boolean isCommandRunning() {
-        return runningCommands > 0;
     }
 
     private Behavior<Command> reply(ActorRef<ActionOutcome> replyTo, ActionOutcome outcome) {

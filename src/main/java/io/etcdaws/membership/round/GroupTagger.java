@@ -15,6 +15,8 @@ import io.etcdaws.platform.aws.AwsCallException;
 import io.etcdaws.platform.aws.GroupActions;
 import io.etcdaws.platform.files.FileErrors;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executors;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
@@ -39,8 +41,6 @@ final class GroupTagger extends AbstractBehavior<GroupTagger.Command> {
 
     /** Says whether AWS has refused the tag, because the rules need to know that. It is sent before the outcome. */
     record Answer(Optional<TagRefusal> refusal) {}
-
-    private record Noted(Tag request) implements Command {}
 
     private record Tagged(Tag request, String done) implements Command {}
 
@@ -68,7 +68,6 @@ final class GroupTagger extends AbstractBehavior<GroupTagger.Command> {
         return newReceiveBuilder()
                 .onMessage(Tag.class, this::onTag)
                 .onMessage(RecordFounder.class, this::onRecordFounder)
-                .onMessage(Noted.class, noted -> write(noted.request()))
                 .onMessage(Tagged.class, this::onTagged)
                 .onMessage(
                         NotTagged.class,
@@ -76,26 +75,17 @@ final class GroupTagger extends AbstractBehavior<GroupTagger.Command> {
                 .build();
     }
 
+    /** The confirmation of a restore is noted on the disk first, because AWS may write the tag even if the call fails or this process is killed. */
     private Behavior<Command> onTag(Tag request) {
-        if (!request.decision().confirmsRestoreFor(request.seen().self().id())) {
-            return write(request);
-        }
-        // The confirmation of a restore is noted on the disk first, because AWS may write the tag even if the call
-        // fails or this process is killed.
-        getContext()
-                .pipeToSelf(
-                        ports.onDisk(Executors.callable(ports.files()::recordConfirmation)),
-                        (done, failure) -> new Noted(request));
-        return this;
-    }
-
-    private Behavior<Command> write(Tag request) {
         LocalNode self = request.seen().self();
-        String name = request.seen().group().name();
+        CompletionStage<?> noted = request.decision().confirmsRestoreFor(self.id())
+                ? ports.onDisk(Executors.callable(ports.files()::recordConfirmation))
+                : CompletableFuture.completedFuture(null);
         String tag = request.decision().tag().toString();
         getContext()
                 .pipeToSelf(
-                        group.record(self, name, tag),
+                        noted.thenCompose(
+                                any -> group.record(self, request.seen().group().name(), tag)),
                         (done, failure) ->
                                 failure == null ? new Tagged(request, done) : new NotTagged(request, failure));
         return this;

@@ -210,7 +210,7 @@ final class MemberDecisionExecutor extends AbstractBehavior<MemberDecisionExecut
             Instant at = ports.clock().wallClock();
             MembershipAuditRecord audit =
                     new MembershipAuditRecord(at, change.seen().self(), change.decision(), outcome);
-            AUDIT.info("audit {}", audit.toJson());
+            AUDIT.info("audit {}", audit.asJson());
             ports.reports().listener().onChangeTried(audit);
         }
     }

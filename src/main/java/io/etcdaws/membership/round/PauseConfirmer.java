@@ -1,10 +1,9 @@
 package io.etcdaws.membership.round;
 
-import com.google.gson.JsonObject;
 import io.etcdaws.membership.change.ChangeOutcome;
-import io.etcdaws.membership.report.MembershipAuditRecord;
+import io.etcdaws.membership.report.InterventionAuditRecord;
 import io.etcdaws.membership.round.ports.ReconcilerPorts;
-import io.etcdaws.membership.rules.decision.DecisionReason;
+import io.etcdaws.membership.rules.decision.Intervention;
 import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.Observation;
@@ -68,20 +67,12 @@ final class PauseConfirmer {
                         .filter(OperatorPause::isResume)
                         .map(it -> it.by() + " has ended the pause"))
                 .orElse("the pause is over");
-        JsonObject change = new JsonObject();
-        change.addProperty("kind", kind);
-        change.addProperty("text", kind + " the automatic changes");
         List<Member> members =
                 ObservedCluster.in(seen).map(it -> it.view().members()).orElse(List.of());
+        var change = new Intervention(kind, kind + " the automatic changes", members, Rule.PAUSE.because(why));
+        var outcome = new ChangeOutcome.Changed(members, "it is in effect on this node");
         AUDIT.info(
                 "audit {}",
-                MembershipAuditRecord.asJson(
-                                ports.clock().wallClock(),
-                                seen.self(),
-                                change,
-                                members,
-                                new DecisionReason(Rule.PAUSE, why, List.of()),
-                                new ChangeOutcome.Changed(members, "it is in effect on this node"))
-                        .toString());
+                new InterventionAuditRecord(ports.clock().wallClock(), seen.self(), change, outcome).asJson());
     }
 }

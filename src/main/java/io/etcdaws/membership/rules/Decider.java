@@ -155,9 +155,8 @@ public final class Decider {
      * that lost their data could form a second cluster with it.
      */
     private Optional<Decision> startWithUnseenData() {
-        boolean mayHoldData = observation.dataDirectory().isUnknown() && observation.peersFilePresent();
         String why = "this node is a member of a cluster that has no quorum until more members start";
-        return listed.filter(it -> mayHoldData && !it.hasQuorum && !isAdded(it))
+        return listed.filter(it -> observation.mayHideData() && !it.hasQuorum && !isAdded(it))
                 .map(it -> new WritePeersFile(
                         InitialClusterBuilder.toJoin(it.view, observation),
                         Rule.START_WITH_OWN_DATA.because(why, "listed as " + it.own.details())));

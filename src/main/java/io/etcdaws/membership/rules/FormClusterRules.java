@@ -116,14 +116,10 @@ public record FormClusterRules(Observation observation, DecisionPolicy policy) {
     private Decision awaitAnnounced(FounderRules founders, String obstacle) {
         String cluster = founders.announced().cluster();
         String why = "the group has begun to form cluster " + cluster + ", which may have data";
-        return mayHideData()
+        return observation.mayHideData()
                 ? StartWithOwnDataRules.decide(
                         why + ". Only that cluster can let etcd start without data", observation, policy)
                 : awaitMember(cluster, RULE.because(why + ", but none of its members answers", obstacle));
-    }
-
-    private boolean mayHideData() {
-        return observation.peersFilePresent() && observation.dataDirectory().isUnknown();
     }
 
     private Optional<Decision> adoptFormingCluster() {
@@ -285,7 +281,7 @@ public record FormClusterRules(Observation observation, DecisionPolicy policy) {
                 || observation.history().clusterSeen().isPresent();
         // No cluster forms while this instance is leaving, so its data must serve if there is any.
         boolean leaves = observation.waitsAt(LifecycleTransition.TERMINATING);
-        if (!mayHideData() || !(hadCluster || leaves)) {
+        if (!observation.mayHideData() || !(hadCluster || leaves)) {
             return Optional.empty();
         }
         String why = hadCluster

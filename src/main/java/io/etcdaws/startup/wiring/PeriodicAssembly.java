@@ -254,7 +254,7 @@ final class PeriodicAssembly implements JobRegistry.Reports {
         log.info("decided to {}: {} (rule {})", intervention.text(), reason.why(), reason.rule());
         InterventionAuditRecord audit =
                 new InterventionAuditRecord(clock.wallClock(), seen.self(), intervention, outcome);
-        AUDIT.info("audit {}", audit.toJson());
+        AUDIT.info("audit {}", audit.asJson());
         status.intervened(audit);
     }
 }

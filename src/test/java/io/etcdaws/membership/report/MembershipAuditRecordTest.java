@@ -15,7 +15,9 @@ import org.junit.jupiter.api.Test;
 class MembershipAuditRecordTest {
     @Test
     void isOneCompleteLine() {
-        String line = audit(new Changed(List.of(A, B), "made through 10.0.0.1")).toJson();
+        String line = audit(new Changed(List.of(A, B), "made through 10.0.0.1"))
+                .asJson()
+                .toString();
         assertFalse(line.contains("\n"), line);
         JsonObject json = JsonParser.parseString(line).getAsJsonObject();
         assertEquals("at who change before after rule why evidence outcome detail", String.join(" ", json.keySet()));

@@ -49,7 +49,8 @@ public final class PresentJson {
         PresentJson json = new PresentJson();
         Specimens.of(PlanReport.class)
                 .forEach(plan -> json.shape.add("plan", plan.report().as(OutputFormat.JSON)));
-        Specimens.of(MembershipAuditRecord.class).forEach(audit -> json.shape.add("audit", audit.toJson()));
+        Specimens.of(MembershipAuditRecord.class)
+                .forEach(audit -> json.shape.add("audit", audit.asJson().toString()));
         Specimens.of(Snapshot.class).forEach(snapshot -> json.shape.add("snapshot-list", snapshot.toJson()));
         Specimens.of(PageView.class)
                 .forEach(view -> json.shape.add("/view.json", view.toJson().toString()));

@@ -89,15 +89,8 @@ public interface LocalFiles {
 
         private boolean names(InstanceId instance) {
             // The option is name=, NAME=" or "name": ", depending on the format.
-            return contains("name\\W{1,4}" + instance.value() + "\\b");
-        }
-
-        private boolean contains(String pattern) {
-            return peersFile
-                    .filter(text -> Pattern.compile(pattern, Pattern.CASE_INSENSITIVE)
-                            .matcher(text)
-                            .find())
-                    .isPresent();
+            Pattern name = Pattern.compile("(?i)name\\W{1,4}" + instance.value() + "\\b");
+            return peersFile.filter(name.asPredicate()).isPresent();
         }
     }
 

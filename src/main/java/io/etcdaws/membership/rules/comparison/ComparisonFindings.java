@@ -122,7 +122,7 @@ public record ComparisonFindings(
                 .map(own -> new Intervention(
                         "distrust",
                         "distrust the data of " + own,
-                        view,
+                        view.members(),
                         new DecisionReason(Rule.COMPARE_DATA, why, agreement.evidence())));
     }
 

@@ -51,7 +51,7 @@ public record CorruptAlarmVoters(Set<MemberId> voters) {
         return Optional.of(new Intervention(
                 "disarm",
                 "disarm the CORRUPT alarm",
-                view,
+                view.members(),
                 new DecisionReason(
                         Rule.END_CORRUPT_ALARM,
                         "the damaged member has been removed, and the others have the same data",

@@ -1,6 +1,7 @@
 package io.etcdaws.membership.rules.decision;
 
-import io.etcdaws.model.ClusterView;
+import io.etcdaws.model.etcd.Member;
+import java.util.List;
 
 /**
  * What a rule does beside the rounds, for the audit log and the page. It does not change the members.
@@ -8,4 +9,4 @@ import io.etcdaws.model.ClusterView;
  * @param kind one word for programs
  * @param text for people, such as {@code disarm the CORRUPT alarm}
  */
-public record Intervention(String kind, String text, ClusterView basis, DecisionReason reason) {}
+public record Intervention(String kind, String text, List<Member> members, DecisionReason reason) {}
