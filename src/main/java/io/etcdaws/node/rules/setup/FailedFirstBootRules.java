@@ -22,9 +22,12 @@ public record FailedFirstBootRules(boolean isSetUp, boolean hasServices, List<St
      * @param controlGroups those of this process, one per line
      */
     public static boolean isUnderWay(SetupOptions options, String controlGroups) {
-        return options.role() == NodeRole.MEMBER
-                && options.starts()
-                && USER_DATA.matcher(controlGroups).find();
+        return options.role() == NodeRole.MEMBER && options.starts() && isUserData(controlGroups);
+    }
+
+    /** Whether cloud-init runs the process with these control groups. Nothing repeats such a command. */
+    public static boolean isUserData(String controlGroups) {
+        return USER_DATA.matcher(controlGroups).find();
     }
 
     /** Why the instance must not be given up; empty if it can have neither data nor a vote. */

@@ -3,6 +3,7 @@ package io.etcdaws.node.setup.commands;
 import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.ProblemText;
+import io.etcdaws.node.rules.setup.FailedFirstBootRules;
 import io.etcdaws.node.rules.setup.NodePaths;
 import io.etcdaws.node.rules.setup.SetupOptions;
 import io.etcdaws.node.rules.setup.TlsChoiceRules;
@@ -20,6 +21,7 @@ import io.etcdaws.platform.os.Threads;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * Refuses options that could form a cluster without TLS by accident, because TLS cannot be added later. A node for an existing cluster
@@ -27,6 +29,7 @@ import java.util.Optional;
  */
 record TlsChoiceCheck(SetupHost host, SetupOptions options, TakeOverCluster.Opener clusters) {
     private static final Duration PAUSE = Duration.ofSeconds(10);
+    private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final String UNKNOWN = "cannot tell whether the group has a cluster: ";
 
     private static final Fix CHOICES = Fix.of(
@@ -34,8 +37,8 @@ record TlsChoiceCheck(SetupHost host, SetupOptions options, TakeOverCluster.Open
             .then("or let everybody who reaches the port read and write all keys", EtcdAwsCommand.SETUP_WITHOUT_TLS);
 
     /**
-     * Returns whether it has waited. The wait has no limit: etcd could not join meanwhile anyway, and nothing would repeat the user data.
-     * Dry runs and images do not wait.
+     * Returns whether it has waited. Dry runs and images do not wait. Only the user data waits without a limit: nothing would repeat it,
+     * so a replacement that gave up during an outage of AWS would never join.
      */
     boolean requireChoice(CommandSession session) throws IOException, CommandFailedException {
         if (options.choosesTls() || new EtcdDataSearch(host).hasMember(options.dataDirectory())) {
@@ -43,9 +46,13 @@ record TlsChoiceCheck(SetupHost host, SetupOptions options, TakeOverCluster.Open
         }
         TakeOverCluster cluster = clusters.connect(
                 session, options, new SettingsCheck(host, options, TlsMode.OFF).variablesIn(NodePaths.SETTINGS));
+        boolean waits = options.starts() && !session.invocation().has(CommonOptions.DRY_RUN);
+        boolean isUserData = FailedFirstBootRules.isUserData(
+                host.machine().read("/proc/self/cgroup").orElse(""));
+        Supplier<Duration> waited = Threads.stopwatch();
         String told = "";
         for (Optional<String> doubt = doubtAbout(cluster); doubt.isPresent(); doubt = doubtAbout(cluster)) {
-            if (!options.starts() || session.invocation().has(CommonOptions.DRY_RUN)) {
+            if (!waits || (!isUserData && waited.get().compareTo(PATIENCE) >= 0)) {
                 throw refusal(UNKNOWN + doubt.get());
             }
             if (!doubt.get().equals(told)) {

@@ -5,25 +5,20 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.etcdaws.node.ProgramRunner;
 import io.etcdaws.node.StoredSetupOptions;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** When a failed {@code setup} gives its instance up. */
-class FailedBootTest {
+class FailedBootTest extends FreshMachineTest {
     private static final String WRONG = "--set ETCD_AWS_CHANGES_RETENTION=72";
     private static final String REFUSED = "ETCD_AWS_CHANGES_RETENTION";
 
-    private SetupFixture setup;
-
     @BeforeEach
-    void runInUserData(@TempDir Path directory) throws IOException {
-        setup = new SetupFixture(directory);
+    void runInUserData() throws IOException {
         setup.host.write("/proc/self/cgroup", "0::/system.slice/cloud-final.service\n");
     }
 

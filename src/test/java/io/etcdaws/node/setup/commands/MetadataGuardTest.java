@@ -5,29 +5,16 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.node.rules.setup.MetadataGuard;
-import io.etcdaws.node.setup.FakeHost;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code test_metadata.py} tests the rules on a machine. */
-class MetadataGuardTest {
+class MetadataGuardTest extends FreshMachineTest {
     private static final String SET = " --set METADATA_USERS=";
     private static final String RESTART = "systemctl restart " + MetadataGuard.UNIT;
-
-    private SetupFixture setup;
-    private FakeHost host;
-
-    @BeforeEach
-    void createMachine(@TempDir Path directory) throws IOException {
-        setup = new SetupFixture(directory);
-        host = setup.host;
-    }
 
     @Test
     void onlyAChangeOfTheUsersRestartsTheUnit() throws IOException {

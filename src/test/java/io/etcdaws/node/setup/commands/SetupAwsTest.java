@@ -7,19 +7,17 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.etcdaws.ScriptedServer;
 import io.etcdaws.node.reports.FakeCloudWatch;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The calls of {@code setup} with the clients of the SDK. The answers are those of the API references. */
 @Tag("thorough")
-class SetupAwsTest {
+class SetupAwsTest extends FreshMachineTest {
     private static final String SIGNAL = "--role proxy --group etcd --signal etcd/Group";
 
     private final ScriptedServer metadata = ScriptedServer.start()
@@ -27,12 +25,10 @@ class SetupAwsTest {
             .otherwise(ScriptedServer.text("""
                     {"instanceId": "i-12345678", "region": "eu-west-1", "availabilityZone": "eu-west-1a", "privateIp": "10.0.0.1"}"""));
 
-    private SetupFixture setup;
     private FakeCloudWatch aws;
 
     @BeforeEach
-    void serve(@TempDir Path directory) throws IOException {
-        setup = new SetupFixture(directory);
+    void serve() throws IOException {
         setup.host.usesSdk = true;
         setup.host.write("/var/lib/etcd-aws/endpoints", "ready");
         setup.lines.environment.put(

@@ -9,30 +9,18 @@ import com.google.gson.JsonObject;
 import io.etcdaws.membership.peersfile.ActivityLock;
 import io.etcdaws.node.ProgramRunner.Result;
 import io.etcdaws.node.rules.setup.NodePaths;
-import io.etcdaws.node.setup.FakeHost;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 @Tag("thorough")
-class SetupCommandTest {
+class SetupCommandTest extends FreshMachineTest {
     private static final String BLANK = "\0".repeat(1 << 20);
     private static final String SIGNAL = "--signal etcd/Group --audit-log /log --set AUDIT_LOG_COPY=/copy ";
-
-    private SetupFixture setup;
-    private FakeHost host;
-
-    @BeforeEach
-    void createMachine(@TempDir Path directory) throws IOException {
-        setup = new SetupFixture(directory);
-        host = setup.host;
-    }
 
     private String everything() throws IOException {
         host.write("/dev/b", BLANK);

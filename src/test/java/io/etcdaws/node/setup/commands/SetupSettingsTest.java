@@ -5,29 +5,21 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.node.rules.setup.NodePaths;
-import io.etcdaws.node.setup.FakeHost;
 import io.etcdaws.node.setup.MemberDatabase;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code setup} writes no settings with which etcd would stay down, or would lose its member. */
-class SetupSettingsTest {
+class SetupSettingsTest extends FreshMachineTest {
     private static final String HTTPS = " --set ETCD_CLIENT_SCHEME=https --set ETCD_PEER_SCHEME=https";
 
-    private SetupFixture setup;
-    private FakeHost host;
-
     @BeforeEach
-    void createMachine(@TempDir Path directory) throws IOException {
-        setup = new SetupFixture(directory);
-        host = setup.host;
+    void writeWrongAuthority() throws IOException {
         host.write("/ca.pem", "no certificate");
     }
 

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.node.ProgramRunner.Result;
-import io.etcdaws.node.setup.FakeHost;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -18,20 +17,14 @@ import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** What etcd's user could have put where {@code setup} reads, writes or runs something. */
 @Tag("root")
-class SetupTrustTest {
+class SetupTrustTest extends FreshMachineTest {
     private static final int ETCD = 65534;
 
-    private SetupFixture setup;
-    private FakeHost host;
-
     @BeforeEach
-    void createMember(@TempDir Path directory) throws IOException {
-        setup = new SetupFixture(directory);
-        host = setup.host;
+    void createMember() throws IOException {
         host.prints("id --user etcd", String.valueOf(ETCD));
         host.write("/opt/etcd-aws/etcd-aws", "");
         host.write("/etc/etcd-aws/pki/ca.pem", "");

@@ -6,32 +6,25 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.etcdaws.node.StoredSetupOptions;
 import io.etcdaws.node.rules.setup.NodePaths;
 import io.etcdaws.node.rules.setup.UnitOverride;
-import io.etcdaws.node.setup.FakeHost;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Any run of setup overrides or refuses an {@code etcd.service} that would ignore the peers file. */
 @Tag("thorough")
-class SetupUnitTest {
+class SetupUnitTest extends FreshMachineTest {
     private static final String UNIT = "/usr/lib/systemd/system/etcd.service";
     private static final String DROP_INS = NodePaths.UNITS + "/etcd.service.d/";
     private static final String WITH_FILE = "ExecStart=/usr/bin/etcd --config-file /etc/etcd.yml";
 
-    private SetupFixture setup;
-    private FakeHost host;
-
     @BeforeEach
-    void createMachine(@TempDir Path directory) throws IOException {
-        setup = new SetupFixture(directory);
-        host = setup.host;
+    void installEtcdPackage() throws IOException {
         host.write(NodePaths.PACKAGED_ETCD, "");
     }
 

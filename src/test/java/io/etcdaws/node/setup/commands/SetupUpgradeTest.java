@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.node.ChildProcessRunner;
 import io.etcdaws.node.ProgramRunner.Result;
-import io.etcdaws.node.setup.FakeHost;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,19 +17,16 @@ import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** {@code setup --restart-etcd} on a node whose etcd 3.5 runs as process 7. */
 @Tag("thorough")
-class SetupUpgradeTest {
+class SetupUpgradeTest extends FreshMachineTest {
     private static final String RESTART = "/opt/etcd-aws/etcd-aws restart-etcd";
     private static final String SAVE = "/opt/etcd-aws/etcd-aws snapshot save";
     private static final String OLDER_SNAPSHOT = "/var/lib/etcd/before-upgrade-1.db";
 
-    private SetupFixture setup;
-    private FakeHost host;
     private String upgrade;
     private Map<String, String> before;
 
@@ -39,9 +35,7 @@ class SetupUpgradeTest {
     }
 
     @BeforeEach
-    void startEtcd(@TempDir Path directory) throws IOException {
-        setup = new SetupFixture(directory);
-        host = setup.host;
+    void startEtcd() throws IOException {
         setup.succeeds(host.release("/old", etcd("3.5.16")));
         host.write("/proc/7/exe", etcd("3.5.16"));
         host.write("/var/lib/etcd/member/snap/db", "");

@@ -10,23 +10,19 @@ import io.etcdaws.node.StoredSetupOptions;
 import io.etcdaws.node.setup.MemberDatabase;
 import io.etcdaws.platform.aws.AwsCallException;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class TlsChoiceTest {
-    private SetupFixture setup;
+class TlsChoiceTest extends FreshMachineTest {
     private SurveyedGroup group;
 
     @BeforeEach
-    void createMachineInANewGroup(@TempDir Path directory) throws IOException {
-        setup = new SetupFixture(directory);
+    void removeTag() {
         group = setup.group;
         group.tag = Optional.empty();
     }
@@ -86,7 +82,8 @@ class TlsChoiceTest {
     }
 
     @Test
-    void aReplacementOutlastsHoursInWhichAwsFails() {
+    void theUserDataOfAReplacementOutlastsHoursInWhichAwsFails() throws IOException {
+        host.write("/proc/self/cgroup", "0::/system.slice/cloud-final.service\n");
         group.tag = SurveyedGroup.TAG;
         group.failures.add(AwsCallException.of(AwsCallException.Kind.DENIED, "it was denied"));
         group.failures.add(AwsCallException.of(AwsCallException.Kind.NOT_IN_GROUP, "no group lists it"));
@@ -98,6 +95,18 @@ class TlsChoiceTest {
         assertEquals(1003, group.surveys);
         assertEquals(
                 3, said.lines().filter(it -> it.contains("Waiting, because")).count(), said);
+    }
+
+    @Test
+    void anyOtherRunGivesUpAfterTwoMinutesAndCanBeRepeated() throws IOException {
+        group.tag = SurveyedGroup.TAG;
+        group.failures.addAll(
+                Collections.nCopies(20, AwsCallException.of(AwsCallException.Kind.DENIED, "it was denied")));
+
+        setup.refuses("", 1, "cannot tell whether the group has a cluster: it was denied");
+
+        assertEquals(13, group.surveys);
+        setup.succeeds("");
     }
 
     @Test
