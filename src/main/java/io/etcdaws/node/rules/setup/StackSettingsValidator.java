@@ -6,7 +6,8 @@ import java.util.Map;
 
 /** Checks what the templates' parameter {@code Settings} may contain. A rolling update gives it to one new node after another. */
 final class StackSettingsValidator {
-    private static final String OF_ETCD_AWS = "ETCD_AWS_.+|AWS_.+|HTTPS?_PROXY|NO_PROXY|JVM_OPTIONS";
+    private static final String WITHOUT_PREFIX = "HTTPS?_PROXY|NO_PROXY|JVM_OPTIONS";
+    private static final String OF_ETCD_AWS = "ETCD_AWS_.+|AWS_.+|" + WITHOUT_PREFIX;
 
     /** etcd's runtime reads these. */
     private static final String OF_GO = "GO(GC|MEMLIMIT|MAXPROCS|DEBUG|TRACEBACK)";
@@ -45,7 +46,7 @@ final class StackSettingsValidator {
         }
         if (!name.matches("[A-Z0-9_]+") || !name.matches("ETCD_.+|" + OF_GO + "|" + OF_ETCD_AWS)) {
             String key = name.toUpperCase(Locale.ROOT).replaceAll("[.-]", "_").replaceFirst("^_*(ETCD_AWS_)?", "");
-            String meant = key.matches(OF_GO + "|HTTPS?_PROXY|NO_PROXY|JVM_OPTIONS")
+            String meant = key.matches(OF_GO + "|" + WITHOUT_PREFIX)
                     ? key
                     : "ETCD_AWS_" + key + " for a setting of etcd-aws, or ETCD_" + key.replaceFirst("^ETCD_", "")
                             + " for one of etcd";
