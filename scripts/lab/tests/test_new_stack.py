@@ -4,7 +4,7 @@ import re
 
 import pytest
 
-from emulators.operator_machine import OperatorTest
+from emulators.operator_machine import ETCD_VERSION, OperatorTest
 from emulators.stack_members import Members
 from support import (
     ETCD_OF_NEW_STACKS,
@@ -55,10 +55,11 @@ class NewStackTest(OperatorTest):
 
             members.etcd = ETCD_OF_NEW_STACKS
             said = self.deploy(members, 3, *options)
-            self.assertRegex(said, rf"(?s)last moment: \S+, revision {revision}( at least)?\n.*CREATE stack.*new certificates")
+            self.assertRegex(said, rf"(?s)last moment: \S+, revision {revision}( at least)?\n.*etcd: 3\.6\..*CREATE stack.*new certificates")
             self.assertEqual(1, said.count("serves the restored data"))
             members.await_healthy()
             self.assertEqual({"old"}, members.greetings())
+            self.assertEqual({ETCD_VERSION}, {members.status(node)["version"] for node in members.nodes})
             for node in members.nodes:
                 self.assertEqual({members.id()}, set(re.findall(r'"cluster-id":"(\w\w+)"', node.journal("etcd"))))
             secret = f"aws secretsmanager get-secret-value --secret-id {members.group}/ClientSecret || true"
