@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.LongSummaryStatistics;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.MethodOrderer;
@@ -54,6 +55,7 @@ class ClusterCapabilitiesIT extends SharedGroupTest {
                         .anyMatch(message -> message.contains("its replacement to become a voter")));
         assertEquals("Terminating:Wait", live.lifecycle(old));
         awaitReadyForTheAlarm(old);
+        awaitTimeWithoutAMatch(old);
         LabNode fresh = live.join();
 
         Awaitility.await("the completed hook").until(() -> live.isReleased(old));
@@ -141,6 +143,17 @@ class ClusterCapabilitiesIT extends SharedGroupTest {
         Rebuilds.whileStopped(sick, Spoiling::damageDatabase);
 
         Rebuilds.awaitRebuilt(live, sick, "etcd cannot start with it");
+    }
+
+    /** If the successor never comes, only this time raises an alarm. It must outlast the rounds. */
+    private static void awaitTimeWithoutAMatch(LabNode leaving) {
+        Pattern series = Pattern.compile("(?m)^etcd_aws_since_converged_seconds (.+)$");
+        Awaitility.await("rounds that do not count as converged")
+                .until(() -> series.matcher(EtcdGateway.management(leaving, "/metrics")
+                                .orElseThrow()
+                                .body())
+                        .results()
+                        .anyMatch(it -> Double.parseDouble(it.group(1)) > 5));
     }
 
     private static void awaitReadyForTheAlarm(LabNode leaving) {
