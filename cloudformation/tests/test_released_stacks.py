@@ -17,7 +17,15 @@ from typing import Any
 import pytest
 
 from operator_calls import results
-from test_templates import CHOICES, PSEUDO, ROOT, Rendering, Template, listed, renderings
+from test_templates import (
+    CHOICES,
+    PSEUDO,
+    ROOT,
+    Rendering,
+    Template,
+    listed,
+    renderings,
+)
 from tools import releases
 
 pytestmark = [pytest.mark.suite(name="scripts"), pytest.mark.thorough]
