@@ -6,19 +6,24 @@ import io.etcdaws.backup.rules.BackupStatus;
 import io.etcdaws.backup.rules.RecordingHealth;
 import io.etcdaws.backup.rules.SnapshotPosition;
 import io.etcdaws.backup.rules.restore.LostBackupFiles;
+import io.etcdaws.backup.snapshot.DataDifferenceMarkerFile;
 import io.etcdaws.backup.snapshot.LostFileSearch;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.backup.store.SnapshotStore;
-import io.etcdaws.health.rules.HealthCheckResult;
 import io.etcdaws.health.rules.HealthChecks.Stored;
+import io.etcdaws.model.ClusterView;
+import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.ObservedCluster;
 import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.advice.Fix;
-import io.etcdaws.model.check.HealthCheckName;
+import io.etcdaws.model.check.Condition;
+import io.etcdaws.model.check.Condition.Kind;
 import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.etcd.Member;
+import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.model.etcd.SnapshotId;
 import io.etcdaws.platform.config.Settings;
 import io.etcdaws.platform.etcd.credentials.CredentialsException;
@@ -28,7 +33,9 @@ import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashSet;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
 
@@ -100,6 +107,7 @@ public record BackupHealthReader(
                         ? recording.of(snapshots, newest.get())
                         : Optional.empty(),
                 checkVersioning(location, store),
+                findDiffering(seen, snapshots),
                 Optional.empty());
     }
 
@@ -108,29 +116,39 @@ public record BackupHealthReader(
         return LostFileSearch.in(snapshots.group()).run().flatMap(LostBackupFiles::foundBy);
     }
 
-    /** Empty for a directory. */
-    public static Optional<HealthCheckResult> checkVersioning(URI location, SnapshotStore store) {
-        HealthCheckName name = HealthCheckName.BUCKET;
+    /** Empty for a directory, and for a bucket that keeps versions. */
+    public static Optional<Condition> checkVersioning(URI location, SnapshotStore store) {
         String bucket = String.valueOf(location.getAuthority());
-        return store.versions().map(versions -> {
-            try {
-                return versions.areKept()
-                        ? HealthCheckResult.passed(name, "it keeps deleted and overwritten files as versions")
-                        : HealthCheckResult.warning(
-                                name,
-                                "the bucket " + bucket
-                                        + " keeps no versions, so one node or one mistake can destroy all backups",
-                                Fix.of(
-                                        "if a stack has created it, update the stack. Otherwise give it a rule that lets noncurrent versions expire, and run",
-                                        ExternalCommand.enableVersioning(bucket)));
-            } catch (IOException e) {
-                return HealthCheckResult.warning(
-                        name,
-                        "cannot tell whether the bucket " + bucket + " keeps versions: " + e.getMessage(),
-                        Fix.of(
-                                "if a stack has created the role, update the stack. Otherwise allow what this command prints",
-                                EtcdAwsCommand.iamPolicyForSnapshots(bucket)));
+        try {
+            return store.versions().isEmpty() || store.versions().get().areKept()
+                    ? Optional.empty()
+                    : Optional.of(new Condition(
+                            Kind.NO_VERSIONING,
+                            "the bucket " + bucket
+                                    + " keeps no versions, so one node or one mistake can destroy all backups",
+                            Fix.of(
+                                    "if a stack has created it, update the stack. Otherwise give it a rule that lets noncurrent versions expire, and run",
+                                    ExternalCommand.enableVersioning(bucket))));
+        } catch (IOException e) {
+            return Optional.of(new Condition(
+                    Kind.CHECK_SKIPPED,
+                    "cannot tell whether the bucket " + bucket + " keeps versions: " + e.getMessage(),
+                    Fix.of(
+                            "if a stack has created the role, update the stack. Otherwise allow what this command prints",
+                            EtcdAwsCommand.iamPolicyForSnapshots(bucket))));
+        }
+    }
+
+    private static Set<MemberId> findDiffering(Observation seen, SnapshotRepository snapshots) throws IOException {
+        Set<MemberId> differing = new HashSet<>();
+        for (ClusterView view : seen.clusters().view().stream().toList()) {
+            for (Member member : view.members()) {
+                if (new DataDifferenceMarkerFile(snapshots.group(), new DataDirectory.Identity(member.id(), view.id()))
+                        .exists()) {
+                    differing.add(member.id());
+                }
             }
-        });
+        }
+        return differing;
     }
 }

@@ -2,24 +2,21 @@ package io.etcdaws.health;
 
 import io.etcdaws.backup.V2KeyDetector;
 import io.etcdaws.health.rules.ClusterVerdict;
+import io.etcdaws.health.rules.Diagnosis;
 import io.etcdaws.health.rules.EtcdUpgradeChecks;
+import io.etcdaws.health.rules.FindingCollector;
 import io.etcdaws.health.rules.HealthCheckInput;
 import io.etcdaws.health.rules.HealthCheckInput.DoctorFacts;
 import io.etcdaws.health.rules.HealthCheckInput.InstalledEtcd;
 import io.etcdaws.health.rules.HealthCheckInput.Upgrade;
-import io.etcdaws.health.rules.HealthCheckResult;
 import io.etcdaws.health.rules.HealthChecks;
-import io.etcdaws.health.rules.SameDataCheck;
 import io.etcdaws.membership.ClusterAccess;
 import io.etcdaws.membership.EtcdTrialStarter;
-import io.etcdaws.membership.compare.MemberHashComparer;
-import io.etcdaws.membership.rules.comparison.ComparisonSchedule;
-import io.etcdaws.membership.rules.comparison.MemberDataComparison;
 import io.etcdaws.model.Observation;
-import io.etcdaws.model.ObservedCluster;
 import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
+import io.etcdaws.model.check.Condition.Kind;
 import io.etcdaws.model.check.HealthCheckName;
 import io.etcdaws.model.etcd.EtcdVersion;
 import io.etcdaws.platform.CommandFailedException;
@@ -37,13 +34,14 @@ import io.etcdaws.platform.datadir.EtcdSnapshotTool;
 import io.etcdaws.platform.etcd.credentials.CredentialsException;
 import io.etcdaws.platform.files.FileErrors;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Checks this node and its cluster. */
 public final class DoctorCommand implements ReadOnlyCommand {
-    public static final ClusterVerdict UNOBSERVED = ClusterVerdict.unknown("this node cannot observe its cluster");
+    private static final ClusterVerdict UNOBSERVED = ClusterVerdict.unknown("this node cannot observe its cluster");
 
     private static final Option<EtcdVersion> UPGRADE_TO = Option.of(
             "--upgrade-to",
@@ -85,21 +83,18 @@ public final class DoctorCommand implements ReadOnlyCommand {
             EtcdData data = settings.local().dataDirectory().data();
             DoctorFacts more = new DoctorFacts(
                     input.isMember() ? installedEtcd() : Optional.empty(),
-                    compareData(seen, cluster),
                     hasV2Keys
                             ? Optional.of(new Problem(V2KeyDetector.FINDING, Fix.of(V2KeyDetector.FIX)))
                             : Optional.empty(),
                     session.invocation().value(UPGRADE_TO).map(version -> readForUpgrade(version, data, hasV2Keys)));
-            return report(ClusterVerdict.of(seen), HealthChecks.of(input.with(more)));
+            return report(Diagnosis.of(input.with(more)));
         } catch (CommandFailedException e) {
-            return report(UNOBSERVED, List.of(failed(e)));
+            return report(failed(e));
         } catch (CredentialsException e) {
-            return report(
-                    UNOBSERVED,
-                    List.of(failed(
-                            HealthCheckName.CERTIFICATES,
-                            e,
-                            Fix.of("correct etcd.tls, etcd.peer-tls or etcd.password-file, and run this as root"))));
+            return report(failed(
+                    HealthCheckName.CERTIFICATES,
+                    e,
+                    Fix.of("correct etcd.tls, etcd.peer-tls or etcd.password-file, and run this as root")));
         } finally {
             progress.end();
         }
@@ -133,17 +128,7 @@ public final class DoctorCommand implements ReadOnlyCommand {
         return new Upgrade(to, data.optionsOfEtcd(), hasV2Keys, log);
     }
 
-    /** Empty if there is nothing to compare. */
-    private static Optional<MemberDataComparison> compareData(Observation seen, ClusterAccess cluster)
-            throws CredentialsException {
-        MemberHashComparer comparer = cluster.comparer();
-        return ObservedCluster.in(seen)
-                .map(ObservedCluster::view)
-                .filter(view -> ComparisonSchedule.hasPair(view) && SameDataCheck.isPossible(seen))
-                .map(view -> comparer.all(seen, view));
-    }
-
-    public static HealthCheckResult failed(CommandFailedException failure) {
+    public static Diagnosis failed(CommandFailedException failure) {
         return switch (failure.exitCode()) {
             case METADATA ->
                 failed(
@@ -161,47 +146,54 @@ public final class DoctorCommand implements ReadOnlyCommand {
     }
 
     /** A failure that knows its own fix keeps it. */
-    private static HealthCheckResult failed(HealthCheckName name, Exception failure, Fix fix) {
-        return failure instanceof Problem.Source source
-                        && !source.problem().fix().isEmpty()
-                ? HealthCheckResult.failed(name, source.problem())
-                : HealthCheckResult.failed(name, FileErrors.describe(failure), fix);
+    private static Diagnosis failed(HealthCheckName name, Exception failure, Fix fix) {
+        FindingCollector found = FindingCollector.in(Optional.empty());
+        found.on(name)
+                .add(
+                        Kind.CHECK_FAILED,
+                        failure instanceof Problem.Source source
+                                        && !source.problem().fix().isEmpty()
+                                ? source.problem()
+                                : new Problem(FileErrors.describe(failure), fix));
+        return found.diagnose(UNOBSERVED, List.of());
     }
 
-    private static String text(List<HealthCheckResult> checks) {
-        StringBuilder text = new StringBuilder();
-        for (HealthCheckResult check : checks) {
-            String result = check.problem().map(Problem::toString).orElse(check.finding());
-            String passed = check.problem().isEmpty() ? "ok    " : "warn  ";
-            text.append((check.holds() ? passed : "FAIL  ") + check.name() + ": " + result.replace("\n", "\n      ")
-                    + "\n");
-        }
-        return text.toString();
-    }
-
+    /** A line that has passed has only its first three components. */
     private record Line(
             String name,
             boolean ok,
             String finding,
+            @Nullable String kind,
+            @Nullable String subject,
             @Nullable String fix,
-            @Nullable List<Fix.Shown> advice) {
-        static Line of(HealthCheckResult check) {
-            Optional<Fix> fix = check.problem().map(Problem::fix);
-            return new Line(
-                    check.name().toString(),
-                    check.holds(),
-                    check.finding(),
-                    fix.map(Fix::toString).orElse(null),
-                    fix.map(Fix::shown).orElse(null));
-        }
-    }
+            @Nullable List<Fix.Shown> advice) {}
 
     private record Result(boolean ok, ClusterVerdict.Shown verdict, List<Line> checks) {}
 
-    public static CommandReport report(ClusterVerdict ofMembers, List<HealthCheckResult> checks) {
-        List<Line> lines = checks.stream().map(Line::of).toList();
-        ClusterVerdict verdict = ofMembers.after(checks);
-        return CommandReport.of(text(checks) + verdict.text(), new Result(!verdict.fails(), verdict.shown(), lines))
+    public static CommandReport report(Diagnosis diagnosis) {
+        List<Line> lines = new ArrayList<>();
+        StringBuilder text = new StringBuilder();
+        for (HealthCheckName check : HealthCheckName.values()) {
+            Optional.ofNullable(diagnosis.passed().get(check)).ifPresent(passed -> {
+                lines.add(new Line(check.toString(), true, passed, null, null, null, null));
+                text.append(line("ok", check, passed));
+            });
+            diagnosis.findings().stream().filter(it -> it.check() == check).forEach(finding -> {
+                Problem.Shown it = finding.shown();
+                lines.add(new Line(
+                        check.toString(), !finding.fails(), it.text(), it.kind(), it.subject(), it.fix(), it.advice()));
+                text.append(line(
+                        finding.fails() ? "FAIL" : "warn",
+                        check,
+                        finding.problem().toString()));
+            });
+        }
+        ClusterVerdict verdict = diagnosis.verdict();
+        return CommandReport.of(text + verdict.text(), new Result(!verdict.fails(), verdict.shown(), lines))
                 .withExitCode(verdict.fails() ? ExitCode.UNHEALTHY : ExitCode.DONE);
+    }
+
+    private static String line(String result, HealthCheckName check, String text) {
+        return "%-6s%s: ".formatted(result, check) + text.replace("\n", "\n      ") + "\n";
     }
 }

@@ -7,10 +7,13 @@ import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.health.rules.HealthCheckInput;
 import io.etcdaws.health.rules.HealthChecks;
 import io.etcdaws.health.rules.PeriodicModeState;
+import io.etcdaws.health.rules.SameDataCheck;
 import io.etcdaws.membership.ClusterAccess;
 import io.etcdaws.membership.LocalEtcdEvidenceReader;
 import io.etcdaws.membership.StoppedEtcdExaminer;
+import io.etcdaws.membership.compare.MemberHashComparer;
 import io.etcdaws.membership.rules.FormClusterRules;
+import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
@@ -61,6 +64,8 @@ public record HealthCollector(
         BackupHealthReader.RecordingSource recording) {
     /** What a command shows while it observes and collects. */
     static final String PROGRESS = "Checking the members and the backup";
+
+    private static final long HASHED_BYTES_PER_SECOND = 500_000_000;
 
     public enum Purpose {
         /** It must answer fast, so it trusts what periodic mode knows about the recording. */
@@ -161,10 +166,40 @@ public record HealthCollector(
                                 .flatMapToLong(it -> it.quota().stream())
                                 .min(),
                         metrics.values().stream().anyMatch(MemberMetrics::isQuotaOff),
-                        connectionsIn(answers)),
+                        connectionsIn(answers),
+                        metrics.values().stream()
+                                .mapToLong(MemberMetrics::uncompactedRevisions)
+                                .min()
+                                .orElse(0)),
                 new BackupHealthReader(settings, stores, recording, triesToWrite).of(seen),
                 periodic);
-        return new HealthCheckInput(withQuotas(seen, metrics), settings.policy(), facts);
+        HealthCheckInput input = new HealthCheckInput(withQuotas(seen, metrics), settings.policy(), facts);
+        MemberHashComparer comparer = new MemberHashComparer(client, settings.etcd()::endpoint);
+        return purpose == Purpose.DOCTOR
+                ? SameDataCheck.comparable(seen)
+                        .map(view -> input.with(comparer.all(seen, view)))
+                        .orElse(input)
+                : withBriefComparison(input, comparer, patience);
+    }
+
+    /** Gives up on a member that does not answer at its peer port. */
+    public static HealthCheckInput withBriefComparison(
+            HealthCheckInput input, MemberHashComparer comparer, Duration patience) {
+        ClusterView view = SameDataCheck.worthComparing(input).orElse(null);
+        if (view == null) {
+            return input;
+        }
+        Duration limit = patience.multipliedBy(2)
+                .plusSeconds(view.voters().stream()
+                                .mapToLong(it -> view.databaseOf(it).inUse())
+                                .sum()
+                        / HASHED_BYTES_PER_SECOND);
+        try {
+            return input.with(Threads.within(
+                    "compare", limit, "the comparison took too long", () -> comparer.all(input.seen(), view)));
+        } catch (IOException e) {
+            return input;
+        }
     }
 
     /** Older releases of etcd report their quota only as a metric. */

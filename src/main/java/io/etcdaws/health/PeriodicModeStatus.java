@@ -10,6 +10,7 @@ import io.etcdaws.health.rules.PeriodicModeState;
 import io.etcdaws.health.server.ManagementServer;
 import io.etcdaws.membership.peersfile.ActivityLock;
 import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.check.Condition;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.platform.config.Settings;
@@ -33,7 +34,7 @@ public record PeriodicModeStatus(
 
     record Round(boolean failed, String result) {}
 
-    record Shown(String kind, String message, List<Fix.Shown> advice) {}
+    record Shown(String kind, @Nullable String subject, String message, List<Fix.Shown> advice) {}
 
     /** Without those of a kind that this version does not know. */
     public Optional<List<Condition>> open() {
@@ -74,7 +75,10 @@ public record PeriodicModeStatus(
     private static Stream<Condition> parse(Shown shown) {
         return Stream.of(Condition.Kind.values())
                 .filter(kind -> kind.name().replace('_', '-').equalsIgnoreCase(shown.kind()))
-                .map(kind -> new Condition(kind, shown.message(), Fix.from(shown.advice())));
+                .map(kind -> new Condition(
+                        kind,
+                        Optional.ofNullable(shown.subject()),
+                        new Problem(shown.message(), Fix.from(shown.advice()))));
     }
 
     /** Tells from its lock why periodic mode has not answered. */

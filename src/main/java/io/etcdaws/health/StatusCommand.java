@@ -1,8 +1,8 @@
 package io.etcdaws.health;
 
 import io.etcdaws.health.rules.ClusterVerdict;
-import io.etcdaws.health.rules.ConvergenceCheck;
 import io.etcdaws.health.rules.HealthCheckInput;
+import io.etcdaws.health.rules.UnfinishedChangeChecks;
 import io.etcdaws.membership.ClusterAccess;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.advice.EtcdAwsCommand;
@@ -127,7 +127,9 @@ public final class StatusCommand implements ReadOnlyCommand {
                     Observation seen = observe(session, fromOutside);
                     if (isLast
                             || (!ClusterVerdict.of(seen).fails()
-                                    && ConvergenceCheck.of(seen).isEmpty())) {
+                                    && UnfinishedChangeChecks.changes(
+                                                    seen, session.settings().policy())
+                                            .isEmpty())) {
                         CommandReport report =
                                 examine(seen, session, fromOutside, haproxy).reportOfWait();
                         if (isLast || report.exitCode() == ExitCode.DONE) {
@@ -150,8 +152,8 @@ public final class StatusCommand implements ReadOnlyCommand {
             Observation seen, CommandSession session, boolean fromOutside, Optional<HaproxyClient> haproxy)
             throws CredentialsException {
         HealthCheckInput health = HealthCollector.collect(HealthCollector.Purpose.STATUS, session, seen, fromOutside);
-        HealthCheckInput input = fromOutside ? health.seenFromOutside() : health;
-        return new StatusReport(input.with(haproxy.map(it -> it.routing(ProxyDestination.in(seen)))));
+
+        return new StatusReport(health.with(haproxy.map(it -> it.routing(ProxyDestination.in(seen))), fromOutside));
     }
 
     private static Observation observe(CommandSession session, boolean fromOutside) throws CommandFailedException {

@@ -4,17 +4,17 @@ import io.etcdaws.backup.rules.RecordingHealth;
 import io.etcdaws.backup.rules.RestorableRanges;
 import io.etcdaws.health.page.InstanceCard;
 import io.etcdaws.health.rules.ClusterVerdict;
-import io.etcdaws.health.rules.ConvergenceCheck;
+import io.etcdaws.health.rules.Diagnosis;
+import io.etcdaws.health.rules.Finding;
 import io.etcdaws.health.rules.HealthCheckInput;
-import io.etcdaws.health.rules.HealthCheckResult;
 import io.etcdaws.health.rules.HealthChecks;
-import io.etcdaws.health.rules.ProblemCauseRules;
 import io.etcdaws.health.server.InstanceCardBuilder;
 import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeerState.Serving;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.aws.InstanceId;
+import io.etcdaws.model.check.Condition;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.model.tag.AutomaticRecoveryRecord;
 import io.etcdaws.platform.ExitCode;
@@ -111,23 +111,20 @@ record StatusReport(HealthCheckInput input) {
             @Nullable ShownRecovery recovery,
             @Nullable ShownPause pause,
             @Nullable ProxyRouting proxy,
-            List<Problem> problems) {}
+            List<Problem.Shown> problems) {}
 
     /** The text lacks its first line if the verdict is already printed. */
     CommandReport report(boolean verdictIsPrinted) {
-        return report(HealthChecks.of(input), verdict -> verdict.level() == ClusterVerdict.Level.OK, verdictIsPrinted);
+        return report(Diagnosis.of(input), verdict -> verdict.level() == ClusterVerdict.Level.OK, verdictIsPrinted);
     }
 
     /** Waiting ends no warning, such as that no voter of a cluster of one can fail. */
     CommandReport reportOfWait() {
-        List<HealthCheckResult> checks = new ArrayList<>(HealthChecks.of(input));
-        ConvergenceCheck.of(input.seen()).ifPresent(checks::add);
-        return report(checks, verdict -> !verdict.fails(), false);
+        return report(Diagnosis.ofWait(input), verdict -> !verdict.fails(), false);
     }
 
-    private CommandReport report(
-            List<HealthCheckResult> checks, Predicate<ClusterVerdict> isOk, boolean verdictIsPrinted) {
-        ClusterVerdict verdict = ClusterVerdict.of(input.seen()).after(checks);
+    private CommandReport report(Diagnosis diagnosis, Predicate<ClusterVerdict> isOk, boolean verdictIsPrinted) {
+        ClusterVerdict verdict = diagnosis.verdict();
         Result result = new Result(
                 isOk.test(verdict),
                 verdict.shown(),
@@ -143,9 +140,14 @@ record StatusReport(HealthCheckInput input) {
                         .map(it -> new ShownPause(it.by(), it.until(), it.reason()))
                         .orElse(null),
                 input.routing().orElse(null),
-                ProblemCauseRules.causeFirst(checks));
+                diagnosis.distinct().stream().map(Finding::shown).toList());
+        // The text is for a reader in a hurry.
+        List<Problem> problems = diagnosis.distinct().stream()
+                .filter(it -> it.rank() != Condition.Rank.CONSEQUENCE)
+                .map(Finding::problem)
+                .toList();
         return CommandReport.of(
-                        lines(result, ProblemCauseRules.withoutConsequences(checks)).stream()
+                        lines(result, problems).stream()
                                 .skip(verdictIsPrinted ? 1 : 0)
                                 .toList(),
                         result)

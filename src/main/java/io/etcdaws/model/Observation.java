@@ -301,6 +301,11 @@ public record Observation(
                 .or(() -> group.instanceOf(member));
     }
 
+    /** Returns the id of a member's instance, or else the member's name. */
+    public String nameOf(Member member) {
+        return instanceOf(member).map(it -> it.id().value()).orElse(member.toString());
+    }
+
     /** Returns the expected instances without a member in this list, except those on standby, which need none. */
     public List<Instance> expectedWithout(List<Member> members) {
         Set<InstanceId> held = members.stream()

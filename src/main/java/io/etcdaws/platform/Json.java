@@ -6,10 +6,8 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonPrimitive;
 import com.google.gson.JsonSerializer;
 import io.etcdaws.model.ObservationText;
-import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
 import java.time.Instant;
-import java.util.List;
 
 /** Writes records as JSON for programs. */
 public final class Json {
@@ -19,11 +17,7 @@ public final class Json {
             (moment, type, context) -> new JsonPrimitive(moment.toString());
 
     private static final JsonSerializer<Problem> PROBLEMS =
-            (problem, type, context) -> context.serialize(new ShownProblem(
-                    problem.text(), problem.fix().toString(), problem.fix().shown()));
-
-    /** The fix is there twice: as text for people, and as steps for programs. */
-    private record ShownProblem(String text, String fix, List<Fix.Shown> advice) {}
+            (problem, type, context) -> context.serialize(problem.shown(null, null));
 
     private static final Gson GSON = new GsonBuilder()
             .setPrettyPrinting()

@@ -60,7 +60,7 @@ final class SandboxView {
                 headline,
                 since.toEpochMilli(),
                 detail,
-                problems(),
+                problems().stream().map(it -> it.shown(null, null)).toList(),
                 cards,
                 recording(),
                 events);

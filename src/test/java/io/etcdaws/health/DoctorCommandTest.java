@@ -10,14 +10,18 @@ import io.etcdaws.ScriptedServer;
 import io.etcdaws.backup.store.S3Store;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.health.rules.ClusterVerdict;
-import io.etcdaws.health.rules.HealthCheckResult;
+import io.etcdaws.health.rules.Diagnoses;
+import io.etcdaws.health.rules.Diagnosis;
+import io.etcdaws.health.rules.HealthCheckInput;
+import io.etcdaws.health.rules.HealthChecks;
+import io.etcdaws.membership.rules.Scene;
 import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
-import io.etcdaws.platform.cli.CommandReport;
 import io.etcdaws.platform.cli.OutputFormat;
 import io.etcdaws.platform.config.Defaults;
 import java.net.URI;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.apache.pekko.actor.testkit.typed.javadsl.ActorTestKit;
 import org.junit.jupiter.api.Test;
@@ -29,7 +33,8 @@ class DoctorCommandTest {
     void theVerdictInJsonIsALevelAndAText() {
         assertEquals(
                 "{\"level\":\"ok\",\"text\":\"Healthy: 3 of 3 voters, one can fail\"}",
-                DoctorCommand.report(ClusterVerdict.of(3, 3, 3, false), List.of())
+                DoctorCommand.report(new Diagnosis(
+                                ClusterVerdict.of(3, 3, 3, false).after(false, false), List.of(), Map.of()))
                         .json()
                         .getAsJsonObject()
                         .get("verdict")
@@ -44,10 +49,9 @@ class DoctorCommandTest {
         "ETCD_REFUSED, node, read the logs"
     })
     void explainsWhyItCannotObserveTheGroup(ExitCode code, String check, String fix) {
-        List<HealthCheckResult> checks = List.of(DoctorCommand.failed(new CommandFailedException(code, "no answer")));
+        Diagnosis diagnosis = DoctorCommand.failed(new CommandFailedException(code, "no answer"));
 
-        JsonObject told = JsonParser.parseString(
-                        DoctorCommand.report(DoctorCommand.UNOBSERVED, checks).as(OutputFormat.JSON))
+        JsonObject told = JsonParser.parseString(DoctorCommand.report(diagnosis).as(OutputFormat.JSON))
                 .getAsJsonObject()
                 .getAsJsonArray("checks")
                 .get(0)
@@ -74,11 +78,17 @@ class DoctorCommandTest {
                                 xml(status, "<VersioningConfiguration>" + answer + "</VersioningConfiguration>"));
                 SnapshotStore store = new S3Store(
                         kit.system(), Defaults.AWS.build(), location, "us-east-1", Optional.of(server.url()))) {
-            CommandReport report = DoctorCommand.report(
-                    ClusterVerdict.of(3, 3, 3, false),
-                    BackupHealthReader.checkVersioning(location, store).stream().toList());
-            assertTrue(report.text().startsWith(said), report.text());
-            assertEquals(ExitCode.DONE, report.exitCode());
+            Scene scene = Scene.running("a", "a leader");
+            HealthChecks.Facts facts = Diagnoses.facts()
+                    .with("stored.backups.location", Optional.of(location.toString()))
+                    .with("stored.bucket", BackupHealthReader.checkVersioning(location, store))
+                    .build();
+
+            String text = DoctorCommand.report(
+                            Diagnosis.of(new HealthCheckInput(scene.observation(), scene.policy(), facts)))
+                    .text();
+
+            assertTrue(text.contains("\n" + said), text);
         } finally {
             credentials.forEach(System::clearProperty);
             kit.shutdownTestKit();

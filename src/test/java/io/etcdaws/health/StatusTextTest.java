@@ -110,8 +110,9 @@ class StatusTextTest {
                 HealthChecks.Stored.unread(BackupStatus.NOT_CONFIGURED, Optional.empty()));
 
         CommandReport report = new StatusReport(proxy).report(false);
-        String fromOutside =
-                new StatusReport(proxy.seenFromOutside()).report(false).as(OutputFormat.TEXT);
+        String fromOutside = new StatusReport(proxy.with(Optional.empty(), true))
+                .report(false)
+                .as(OutputFormat.TEXT);
 
         assertTrue(report.as(OutputFormat.TEXT).startsWith("Healthy: 3 of 3 voters"), report.as(OutputFormat.TEXT));
         assertEquals(ExitCode.DONE, report.exitCode());
@@ -165,7 +166,7 @@ class StatusTextTest {
                 Scene.NOW,
                 aws,
                 machine,
-                new HealthChecks.Metrics(quota, false, Map.of()),
+                new HealthChecks.Metrics(quota, false, Map.of(), 0),
                 stored,
                 PeriodicModeState.running(Optional.empty()));
         return new HealthCheckInput(seen, scene.policy().withoutPeriodicRules(), facts);

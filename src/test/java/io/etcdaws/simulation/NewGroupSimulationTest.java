@@ -83,6 +83,16 @@ final class NewGroupSimulationTest {
         assertEquals(Map.of(), new ParallelRun(1, 30, seed -> with(Plan.Option.WAIT_IF_BACKUP_EXISTS, seed)).failed);
     }
 
+    /** A node without data compares nothing in its rounds, and no other node tells it what they have found. */
+    @Test
+    @Tag("slow")
+    void statusOnANewNodeNamesTheDifferenceThatHoldsTheGroup() {
+        new KeptSchedule(withOldBackup(34))
+                .assertReaches(
+                        "has not converged for five minutes, because of",
+                        "i-0000000[56] +status begins with: .*(differs|different data)");
+    }
+
     static Plan withOldBackup(long seed) {
         return with(Plan.Option.RESTORE_FROM, seed);
     }

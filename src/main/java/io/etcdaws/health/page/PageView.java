@@ -3,10 +3,8 @@ package io.etcdaws.health.page;
 import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
 import com.google.gson.JsonObject;
-import com.google.gson.JsonSerializer;
 import com.google.gson.annotations.SerializedName;
 import io.etcdaws.model.advice.Problem;
-import io.etcdaws.platform.Json;
 import java.util.List;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.jspecify.annotations.Nullable;
@@ -30,15 +28,11 @@ public record PageView(
         @SerializedName("answer") PageHeadline headline,
         long since,
         String detail,
-        List<Problem> problems,
+        List<Problem.Shown> problems,
         List<InstanceCard> cards,
         @Nullable RecordingView recording,
         List<TimelineEvent> events) {
-    private static final Gson GSON = new GsonBuilder()
-            .disableHtmlEscaping()
-            .registerTypeAdapter(
-                    Problem.class, (JsonSerializer<Problem>) (problem, type, context) -> Json.tree(problem))
-            .create();
+    private static final Gson GSON = new GsonBuilder().disableHtmlEscaping().create();
 
     public JsonObject toJson() {
         return GSON.toJsonTree(this).getAsJsonObject();

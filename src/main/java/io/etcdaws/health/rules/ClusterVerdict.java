@@ -9,16 +9,19 @@ import io.etcdaws.model.Observation;
 import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeerState.Serving;
+import io.etcdaws.model.check.Condition.Kind;
 import java.util.List;
 import java.util.Optional;
 
-/** Whether the cluster serves, how many voters may still fail, and whether all is well: for {@code status}, {@code doctor} and the page. */
-public record ClusterVerdict(Level level, String state, String detail) {
-    static final ClusterVerdict NO_CLUSTER = new ClusterVerdict(Level.PROBLEM, "No cluster yet");
-    static final ClusterVerdict HANGING = unknown("an etcd hangs, so a cluster may exist");
+/**
+ * Whether the cluster serves, how many voters may still fail, and whether all is well: for {@code status}, {@code doctor} and the page.
+ *
+ * @param kind of the finding that says the same, if the verdict fails
+ */
+public record ClusterVerdict(Level level, String state, String detail, Kind kind) {
+    private static final ClusterVerdict NO_CLUSTER =
+            new ClusterVerdict(Level.PROBLEM, "No cluster yet", "", Kind.NO_CLUSTER);
     private static final String ASK_ANOTHER = ". Ask another node";
-    static final ClusterVerdict ISOLATED =
-            new ClusterVerdict(Level.DOWN, "Unknown", "this node reaches no other node" + ASK_ANOTHER);
     private static final List<String> NUMBERS = List.of("none", "one", "two", "three", "four");
     private static final String UNREAD = "etcd answers, but this node cannot read its state";
 
@@ -32,16 +35,17 @@ public record ClusterVerdict(Level level, String state, String detail) {
         DOWN
     }
 
-    public ClusterVerdict(Level level, String state) {
-        this(level, state, "");
+    /** For a verdict whose cause other checks find. */
+    public ClusterVerdict(Level level, String state, String detail) {
+        this(level, state, detail, level == Level.DOWN ? Kind.NO_WRITES : Kind.VOTERS_MISSING);
     }
 
     public static ClusterVerdict unknown(String why) {
-        return new ClusterVerdict(Level.PROBLEM, "Unknown", why);
+        return new ClusterVerdict(Level.PROBLEM, "Unknown", why, Kind.CLUSTER_UNKNOWN);
     }
 
     /** A member reports a quorum, but most voters give this node no healthy answer. A cluster that stops during the probes looks like that, too. */
-    public static boolean servesMostlyUnseen(Observation seen) {
+    private static boolean servesMostlyUnseen(Observation seen) {
         return seen.clusters().serves()
                 && seen.clusters()
                         .view()
@@ -64,13 +68,14 @@ public record ClusterVerdict(Level level, String state, String detail) {
         Optional<UnfinishedRestore> restore = UnfinishedRestore.in(seen);
         if (restore.isPresent() && (!seen.clusters().serves() || servesMostlyUnseen(seen))) {
             return new ClusterVerdict(
-                    Level.DOWN, "Restore not finished", restore.get().state());
+                    Level.DOWN, "Restore not finished", restore.get().state(), Kind.RESTORE_UNFINISHED);
         }
         Optional<ClusterView> view = seen.clusters().view();
         int voters = view.map(it -> it.voters().size()).orElse(0);
         int healthy = view.map(ClusterView::healthyVoters).orElse(0);
         if (servesMostlyUnseen(seen)) {
-            return new ClusterVerdict(Level.PROBLEM, "The cluster has quorum, but this node cannot reach most voters");
+            return new ClusterVerdict(
+                    Level.PROBLEM, "The cluster has quorum, but this node cannot reach most voters", "");
         }
         if (view.filter(it -> new MissingQuorumAdvice(it, seen).mayBeIsolated()).isPresent()) {
             return new ClusterVerdict(Level.DOWN, "No quorum seen", "this node reaches no other voter" + ASK_ANOTHER);
@@ -82,22 +87,7 @@ public record ClusterVerdict(Level level, String state, String detail) {
                     seen.group().desiredInstances(),
                     view.orElseThrow().noSpace());
         }
-        boolean hasSilentMember =
-                seen.dataDirectory().identity().isPresent() && ClusterFinder.isUnresponsive(seen.ownEtcd());
-        if (view.isEmpty()
-                && !hasSilentMember
-                && seen.tag().filter(tag -> !tag.forming()).isEmpty()
-                && !seen.reachesNoOther()) {
-            return withoutSignOfCluster(seen);
-        }
-        if (seen.reachesNoOther()
-                && seen.otherInstances()
-                        .anyMatch(it -> seen.etcdOn(it).filter(PeerState::hangs).isEmpty())) {
-            return ISOLATED;
-        }
-        return mayServeUnread(seen)
-                ? new ClusterVerdict(Level.DOWN, "Unknown", UNREAD)
-                : new ClusterVerdict(Level.DOWN, "No working cluster found");
+        return withoutVoters(seen);
     }
 
     /**
@@ -134,27 +124,32 @@ public record ClusterVerdict(Level level, String state, String detail) {
         return new ClusterVerdict(spare == 0 ? Level.WARNING : Level.UNCHECKED, "Serving", count + left);
     }
 
-    /** A cluster that ran without periodic mode has no tag. Only its members can report it. */
-    private static ClusterVerdict withoutSignOfCluster(Observation seen) {
-        if (mayServeUnread(seen)) {
-            return unknown(UNREAD);
-        }
-        return seen.peers().values().stream().anyMatch(PeerState::hangs) ? HANGING : NO_CLUSTER;
-    }
-
-    /** Whether an etcd runs that does not tell this node its state, for example because it refuses the certificate. */
-    static boolean mayServeUnread(Observation seen) {
-        return seen.peers().values().stream()
+    private static ClusterVerdict withoutVoters(Observation seen) {
+        // A cluster that ran without periodic mode has no tag. Only its members can report it.
+        boolean hadCluster = seen.clusters().view().isPresent()
+                || (seen.dataDirectory().identity().isPresent() && ClusterFinder.isUnresponsive(seen.ownEtcd()))
+                || seen.tag().filter(tag -> !tag.forming()).isPresent()
+                || seen.reachesNoOther();
+        boolean isUnread = seen.peers().values().stream()
                 .anyMatch(etcd -> etcd instanceof PeerState.Rejected || etcd.runsUnreadably());
+        if (seen.reachesNoOther()
+                && seen.otherInstances()
+                        .anyMatch(it -> seen.etcdOn(it).filter(PeerState::hangs).isEmpty())) {
+            Kind kind = isUnread ? Kind.CLUSTER_UNKNOWN : Kind.CLUSTER_UNSEEN;
+            return new ClusterVerdict(Level.DOWN, "Unknown", "this node reaches no other node" + ASK_ANOTHER, kind);
+        }
+        if (isUnread) {
+            return new ClusterVerdict(hadCluster ? Level.DOWN : Level.PROBLEM, "Unknown", UNREAD, Kind.CLUSTER_UNKNOWN);
+        }
+        if (hadCluster) {
+            return new ClusterVerdict(Level.DOWN, "No working cluster found", "", Kind.CLUSTER_DOWN);
+        }
+        return seen.peers().values().stream().anyMatch(PeerState::hangs)
+                ? unknown("an etcd hangs, so a cluster may exist")
+                : NO_CLUSTER;
     }
 
     /** The final verdict. */
-    public ClusterVerdict after(List<HealthCheckResult> checks) {
-        return after(
-                !checks.stream().allMatch(HealthCheckResult::holds),
-                checks.stream().anyMatch(it -> it.problem().isPresent()));
-    }
-
     public ClusterVerdict after(boolean problem, boolean warning) {
         if (fails()) {
             return this;

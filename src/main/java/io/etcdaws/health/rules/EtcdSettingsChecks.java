@@ -1,60 +1,44 @@
 package io.etcdaws.health.rules;
 
-import io.etcdaws.membership.rules.Decider;
-import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.membership.rules.settings.HarmfulStartRules;
 import io.etcdaws.membership.rules.settings.SmallerQuota;
-import io.etcdaws.model.advice.Problem;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.check.Condition.Kind;
+import io.etcdaws.model.check.Condition.Rank;
 import io.etcdaws.model.check.HealthCheckName;
 import java.util.List;
-import java.util.Optional;
-import java.util.stream.Stream;
 
 /** Checks the settings of etcd on this node, and compares the quotas of the members. A setting that needs an operator is a condition. */
 final class EtcdSettingsChecks {
+
     private EtcdSettingsChecks() {}
 
-    static List<HealthCheckResult> of(HealthCheckInput input) {
-        Stream<HealthCheckResult> quotas = input.seen().clusters().withQuorum().stream()
-                .flatMap(view -> SmallerQuota.in(view).stream())
-                .flatMap(it -> compare(it).stream());
-        return Stream.concat(
-                        quotas,
-                        input.isMember()
-                                ? Stream.of(findRefusal(input).orElseGet(() -> describe(input)))
-                                : Stream.empty())
-                .toList();
+    static void run(HealthCheckInput input, FindingCollector found) {
+        Observation seen = input.seen();
+        seen.clusters()
+                .withQuorum()
+                .flatMap(SmallerQuota::in)
+                .ifPresent(it -> compare(it, found.about(seen.group().name())));
+        if (input.isMember()) {
+            List<String> remarks = new HarmfulStartRules(seen, input.policy())
+                    .find().stream().map(it -> it.problem().text()).toList();
+            String doubt =
+                    seen.files().nextStart().options().complete() ? "" : ", as far as this command can read them";
+            found.pass(
+                    HealthCheckName.SETTINGS,
+                    remarks.isEmpty()
+                            ? "etcd's settings fit the cluster" + doubt
+                            : "etcd can start, but " + String.join("; ", remarks));
+        }
     }
 
     /** The quotas also differ while an operator raises them. A condition reports the alarm. */
-    private static Optional<HealthCheckResult> compare(SmallerQuota smaller) {
-        Problem problem = smaller.problem();
+    private static void compare(SmallerQuota smaller, FindingCollector found) {
         if (!smaller.explainsShortage()) {
-            return Optional.of(HealthCheckResult.warning(HealthCheckName.SETTINGS, problem.text(), problem.fix()));
+            found.add(Kind.QUOTAS_DIFFER, smaller.problem());
+        } else if (!smaller.view().noSpace()) {
+            found.add(
+                    Kind.QUOTAS_DIFFER, smaller.problem().after("etcd will soon refuse writes, because "), Rank.CAUSE);
         }
-        return smaller.view().noSpace()
-                ? Optional.empty()
-                : Optional.of(HealthCheckResult.cause(
-                        HealthCheckName.SETTINGS, problem.after("etcd will soon refuse writes, because ")));
-    }
-
-    /** While no cluster serves, the check of the nodes only refers to the cluster, and would hide why one-shot mode refuses. */
-    private static Optional<HealthCheckResult> findRefusal(HealthCheckInput input) {
-        return Optional.of(Decider.decide(input.seen(), input.policy()))
-                .filter(it -> it.reason().rule() == Rule.REFUSE_HARMFUL_SETTING
-                        && !input.seen().clusters().serves())
-                .map(it -> HealthCheckResult.failed(
-                        HealthCheckName.SETTINGS, it.problem().after("etcd must not start on this node: ")));
-    }
-
-    private static HealthCheckResult describe(HealthCheckInput input) {
-        List<String> remarks = new HarmfulStartRules(input.seen(), input.policy())
-                .find().stream().map(it -> it.problem().text()).toList();
-        String finding = input.seen().files().nextStart().options().complete()
-                ? "etcd's settings fit the cluster"
-                : "etcd's settings fit the cluster, as far as this command can read them";
-        return HealthCheckResult.passed(
-                HealthCheckName.SETTINGS,
-                remarks.isEmpty() ? finding : "etcd can start, but " + String.join("; ", remarks));
     }
 }

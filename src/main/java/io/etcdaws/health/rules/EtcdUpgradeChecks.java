@@ -3,15 +3,14 @@ package io.etcdaws.health.rules;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.ManualPage;
+import io.etcdaws.model.check.Condition.Kind;
 import io.etcdaws.model.check.HealthCheckName;
 import io.etcdaws.model.etcd.EtcdVersion;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
 /** Finds what stands in the way of an upgrade of etcd to another minor version. */
-public final class EtcdUpgradeChecks {
+public record EtcdUpgradeChecks(HealthCheckInput.Upgrade upgrade, EtcdVersion target, FindingCollector found) {
     /** What etcd on this node replays from its write-ahead log when it starts. */
     public enum Log {
         WITHOUT_V2_REQUESTS,
@@ -27,45 +26,23 @@ public final class EtcdUpgradeChecks {
     /** The patch level that a version needs before it is upgraded. */
     private static final Map<EtcdVersion, Integer> READY = Map.of(new EtcdVersion(3, 5), 32, new EtcdVersion(3, 6), 11);
 
-    private final EtcdVersion target;
-    private final List<HealthCheckResult> checks = new ArrayList<>();
-
-    private EtcdUpgradeChecks(EtcdVersion target) {
-        this.target = target;
+    EtcdUpgradeChecks(HealthCheckInput.Upgrade upgrade, FindingCollector found) {
+        this(upgrade, upgrade.target(), found);
     }
 
-    static List<HealthCheckResult> of(HealthCheckInput input) {
-        return input.doctor()
-                .upgrade()
-                .map(it -> to(it.target(), input.seen(), it.options(), it.v2Keys(), it.log()))
-                .orElse(List.of());
-    }
-
-    /**
-     * Checks an upgrade.
-     *
-     * @param options those that etcd on this node was started with; empty if they cannot be seen
-     * @param v2Keys whether its data has keys of the v2 API
-     */
-    public static List<HealthCheckResult> to(
-            EtcdVersion target, Observation seen, Set<String> options, boolean v2Keys, Log log) {
-        EtcdUpgradeChecks upgrade = new EtcdUpgradeChecks(target);
-        seen.etcdVersions().forEach(upgrade::checkVersion);
-        upgrade.checkOptions(options);
-        if (v2Keys && target.atLeast(3, 6)) {
-            upgrade.fail(
+    void run(Observation seen) {
+        seen.etcdVersions().forEach(this::checkVersion);
+        checkOptions(upgrade.options());
+        if (upgrade.v2Keys() && target.atLeast(3, 6)) {
+            fail(
                     "the data has keys of the v2 API, and " + target + " does not start with them",
                     "migrate or delete them; see " + ManualPage.UPGRADES.section("Upgrade from etcd 2"));
         }
         if (target.atLeast(3, 6)) {
-            upgrade.checkLog(log);
+            checkLog(upgrade.log());
         }
-        if (upgrade.checks.isEmpty()) {
-            upgrade.checks.add(HealthCheckResult.passed(
-                    HealthCheckName.UPGRADE,
-                    "ready for the upgrade; see " + ManualPage.UPGRADES.section("Upgrade etcd")));
-        }
-        return upgrade.checks;
+        found.pass(
+                HealthCheckName.UPGRADE, "ready for the upgrade; see " + ManualPage.UPGRADES.section("Upgrade etcd"));
     }
 
     private void checkVersion(String text) {
@@ -121,6 +98,6 @@ public final class EtcdUpgradeChecks {
     }
 
     private void fail(String finding, String fix) {
-        checks.add(HealthCheckResult.failed(HealthCheckName.UPGRADE, finding, Fix.of(fix)));
+        found.add(Kind.UPGRADE_BLOCKED, finding, Fix.of(fix));
     }
 }

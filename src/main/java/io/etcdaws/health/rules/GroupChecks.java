@@ -1,127 +1,113 @@
 package io.etcdaws.health.rules;
 
-import static io.etcdaws.health.rules.HealthCheckResult.consequence;
-import static io.etcdaws.health.rules.HealthCheckResult.failed;
-import static io.etcdaws.health.rules.HealthCheckResult.passed;
-import static io.etcdaws.health.rules.HealthCheckResult.warning;
-
 import io.etcdaws.health.rules.HealthChecks.Facts;
-import io.etcdaws.model.Observation;
 import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.SuspendedProcesses;
 import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.LifecycleTransition;
+import io.etcdaws.model.aws.LocalNode;
 import io.etcdaws.model.aws.ScalingProcess;
+import io.etcdaws.model.check.Condition.Kind;
 import io.etcdaws.model.check.HealthCheckName;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** Checks the auto scaling group, its tag, and the permissions in AWS. */
-record GroupChecks(Observation seen, Facts facts, boolean isMember, boolean isProxy) {
-    GroupChecks(HealthCheckInput input) {
-        this(input.seen(), input.facts(), input.isMember(), input.isProxy());
+record GroupChecks(HealthCheckInput input, ScalingGroup group, Facts facts, FindingCollector found) {
+
+    GroupChecks(HealthCheckInput input, FindingCollector found) {
+        this(input, input.seen().group(), input.facts(), found);
     }
 
-    List<HealthCheckResult> metadata() {
-        return List.of(facts.periodic()
-                .passedByCommand(
-                        HealthCheckName.METADATA,
-                        "this is " + seen.self().id() + " at " + seen.self().address()));
-    }
-
-    List<HealthCheckResult> group() {
-        List<HealthCheckResult> results = new ArrayList<>();
-        ScalingGroup group = seen.group();
-        capacity().ifPresent(results::add);
-        group.instances().stream().filter(Instance::isOnStandby).forEach(it -> results.add(standby(it)));
-        if (isProxy && facts.aws().missingHooks().isEmpty()) {
-            // The role of a proxy may not read the hooks, and the members check them.
-            results.add(passed(HealthCheckName.GROUP, group.name() + " has all the instances that it should have"));
-            return results;
+    void run() {
+        LocalNode self = input.seen().self();
+        facts.periodic()
+                .passForCommand(HealthCheckName.METADATA, "this is " + self.id() + " at " + self.address(), found);
+        capacity();
+        group.instances().stream().filter(Instance::isOnStandby).forEach(this::standby);
+        hooks();
+        if (input.isMember()) {
+            facts.aws()
+                    .denied()
+                    .ifPresentOrElse(
+                            why -> found.add(Kind.AWS_DENIED, why, HealthChecks.FIX_FOR_AWS),
+                            () -> facts.periodic()
+                                    .passForCommand(
+                                            HealthCheckName.PERMISSIONS, "AWS allowed all tested calls", found));
         }
-        facts.aws()
-                .missingHooks()
-                .ifPresentOrElse(
-                        missing -> missing.forEach((transition, hook) -> results.add(missingHook(transition, hook))),
-                        () -> results.add(unknownHooks()));
-        results.add(passed(
-                HealthCheckName.GROUP,
-                group.name() + " has its lifecycle hooks, and all the instances that it should have"));
-        return results;
+        if (group.writtenTag().isEmpty()) {
+            found.add(
+                    Kind.TAG_MISSING,
+                    "no tag of the group names its cluster, so a second one could form if all nodes are replaced at once",
+                    toGetTag());
+        }
+        found.pass(
+                HealthCheckName.TAG,
+                "the group's tag names " + (group.clusterTag().isPresent() ? "" : "the founders of ") + "its cluster");
     }
 
-    List<HealthCheckResult> permissions() {
-        return List.of(facts.aws()
-                .denied()
-                .map(why -> failed(HealthCheckName.PERMISSIONS, why, HealthChecks.FIX_FOR_AWS))
-                .orElseGet(() ->
-                        facts.periodic().passedByCommand(HealthCheckName.PERMISSIONS, "AWS allowed all tested calls")));
-    }
-
-    List<HealthCheckResult> tag() {
-        return List.of(
-                seen.group().writtenTag().isPresent()
-                        ? passed(
-                                HealthCheckName.TAG,
-                                seen.tag().isPresent()
-                                        ? "the group's tag names its cluster"
-                                        : "the group's tag names the founders of its cluster")
-                        : failed(
-                                HealthCheckName.TAG,
-                                "no tag of the group names its cluster, so a second one could form if all nodes are replaced at once",
-                                toGetTag()));
-    }
-
-    private Optional<HealthCheckResult> capacity() {
-        ScalingGroup group = seen.group();
-        if (group.fillingCapacity().size() == group.desiredInstances()) {
+    private void capacity() {
+        if (group.fillingCapacity().size() != group.desiredInstances()) {
+            String finding = group.name() + " has " + group.fillingCapacity().size() + " of "
+                    + ObservationText.count(group.desiredInstances(), "instance");
+            String awaited = group.lacksInstances() ? "launched the others" : "terminated the extra ones";
+            found.add(
+                    Kind.WRONG_CAPACITY,
+                    SuspendedProcesses.blocking(group)
+                            .map(it -> new Problem(finding + ", and " + it.describe(), it.toResume()))
+                            .orElseGet(() -> new Problem(
+                                    finding,
+                                    Fix.of(
+                                            "wait until AWS has " + awaited + ". If it does not, see why",
+                                            ExternalCommand.showActivities(group.name())))));
+        } else if (group.suspended().contains(ScalingProcess.LAUNCH)) {
             SuspendedProcesses launch = new SuspendedProcesses(group.name(), List.of(ScalingProcess.LAUNCH));
-            return group.suspended().contains(ScalingProcess.LAUNCH)
-                    ? Optional.of(warning(
-                            HealthCheckName.GROUP,
-                            group.name() + " cannot replace an instance, because " + launch.describe(),
-                            launch.toResume()))
-                    : Optional.empty();
+            found.warn(
+                    Kind.WRONG_CAPACITY,
+                    group.name() + " cannot replace an instance, because " + launch.describe(),
+                    launch.toResume());
         }
-        String finding = group.name() + " has " + group.fillingCapacity().size() + " of "
-                + ObservationText.count(group.desiredInstances(), "instance");
-        String awaited = group.lacksInstances() ? "launched the others" : "terminated the extra ones";
-        return Optional.of(SuspendedProcesses.blocking(group)
-                .map(it -> failed(HealthCheckName.GROUP, finding + ", and " + it.describe(), it.toResume()))
-                .orElseGet(() -> failed(
-                        HealthCheckName.GROUP,
-                        finding,
+    }
+
+    private void standby(Instance instance) {
+        found.about(instance.id())
+                .add(
+                        Kind.STANDBY,
+                        instance.id() + " is on standby, so it is a member only while its etcd runs",
                         Fix.of(
-                                "wait until AWS has " + awaited + ". If it does not, see why",
-                                ExternalCommand.showActivities(group.name())))));
+                                "when your work there is done, start etcd, and return the instance to service",
+                                ExternalCommand.exitStandby(group.name(), instance.id())));
     }
 
-    private HealthCheckResult standby(Instance instance) {
-        return warning(
+    /** The role of a proxy may not read the hooks, and the members check them. */
+    private void hooks() {
+        Optional<Map<LifecycleTransition, String>> missing = facts.aws().missingHooks();
+        String unknown = "cannot tell whether " + group.name() + " has its lifecycle hooks";
+        if (missing.isPresent()) {
+            missing.get().forEach(this::missingHook);
+        } else if (input.isMember()) {
+            found.on(HealthCheckName.GROUP).add(Kind.CHECK_SKIPPED, unknown, FindingCollector.OTHERS_FIRST);
+        } else if (input.fromOutside()) {
+            found.on(HealthCheckName.GROUP)
+                    .warn(
+                            Kind.CHECK_SKIPPED,
+                            unknown,
+                            Fix.of("ask a member. This check requires autoscaling:DescribeLifecycleHooks"));
+        }
+        found.pass(
                 HealthCheckName.GROUP,
-                instance.id() + " is on standby, so it is a member only while its etcd runs",
-                Fix.of(
-                        "when your work there is done, start etcd, and return the instance to service",
-                        ExternalCommand.exitStandby(seen.group().name(), instance.id())));
-    }
-
-    private HealthCheckResult unknownHooks() {
-        String finding = "cannot tell whether " + seen.group().name() + " has its lifecycle hooks";
-        return isMember
-                ? consequence(HealthCheckName.GROUP, finding, HealthCheckResult.OTHERS_FIRST)
-                : warning(
-                        HealthCheckName.GROUP,
-                        finding,
-                        Fix.of("ask a member. This check requires autoscaling:DescribeLifecycleHooks"));
+                group.name() + " has " + (missing.isPresent() ? "its lifecycle hooks, and " : "")
+                        + "all the instances that it should have");
     }
 
     private Fix toGetTag() {
-        if (!isMember) {
+        if (!input.isMember()) {
             return Fix.of(
                     "periodic mode on a member writes the tag. To see why it has not, run there",
                     EtcdAwsCommand.DOCTOR);
@@ -132,16 +118,15 @@ record GroupChecks(Observation seen, Facts facts, boolean isMember, boolean isPr
                         : "run etcd-aws in periodic mode, or with --once while etcd runs. Both write the tag");
     }
 
-    private HealthCheckResult missingHook(LifecycleTransition transition, String hook) {
-        boolean launching = transition == LifecycleTransition.LAUNCHING;
-        return failed(
-                HealthCheckName.GROUP,
-                seen.group().name() + " has no lifecycle hook " + hook
-                        + (launching
-                                ? ", so it does not wait until a new node is ready"
-                                : ", so instances are terminated before their members have left"),
+    private void missingHook(LifecycleTransition transition, String hook) {
+        String effect = transition == LifecycleTransition.LAUNCHING
+                ? "it does not wait until a new node is ready"
+                : "instances are terminated before their members have left";
+        found.add(
+                Kind.HOOK_MISSING,
+                group.name() + " has no lifecycle hook " + hook + ", so " + effect,
                 Fix.of(
                         "if all nodes run periodic mode, add the hook",
-                        ExternalCommand.addHook(seen.group().name(), hook, transition)));
+                        ExternalCommand.addHook(group.name(), hook, transition)));
     }
 }

@@ -1,19 +1,26 @@
 package io.etcdaws.health.rules;
 
+import io.etcdaws.backup.rules.DrillSchedule;
+import io.etcdaws.backup.rules.RecordingHealth;
+import io.etcdaws.membership.rules.ConditionDetector;
 import io.etcdaws.membership.rules.comparison.MemberDataComparison;
 import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.check.Condition;
+import io.etcdaws.model.check.Condition.Kind;
 import io.etcdaws.model.etcd.EtcdVersion;
 import io.etcdaws.proxy.rules.ProxyRouting;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Everything that a check may read.
  *
+ * @param comparison of the members' data; empty if none was made
  * @param routing only {@code status} on a proxy reads it
  * @param fromOutside whether this machine is neither a member nor a proxy, as with {@code status --group}
  */
@@ -21,24 +28,13 @@ public record HealthCheckInput(
         Observation seen,
         DecisionPolicy policy,
         HealthChecks.Facts facts,
-        List<Condition> conditions,
-        DoctorFacts doctor,
+        Optional<MemberDataComparison> comparison,
+        Optional<DoctorFacts> doctor,
         Optional<ProxyRouting> routing,
         boolean fromOutside) {
 
-    /**
-     * The facts that only {@code doctor} collects, because they take time.
-     *
-     * @param comparison empty if there is nothing to compare
-     */
-    public record DoctorFacts(
-            Optional<InstalledEtcd> installed,
-            Optional<MemberDataComparison> comparison,
-            Optional<Problem> v2Keys,
-            Optional<Upgrade> upgrade) {
-        static final DoctorFacts NONE =
-                new DoctorFacts(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
-    }
+    /** The facts that only {@code doctor} collects, because they take time. */
+    public record DoctorFacts(Optional<InstalledEtcd> installed, Optional<Problem> v2Keys, Optional<Upgrade> upgrade) {}
 
     /**
      * The programs of etcd on a member.
@@ -49,23 +45,53 @@ public record HealthCheckInput(
      */
     public record InstalledEtcd(String program, Optional<String> version, Optional<Problem> missingTool) {}
 
-    /** See {@link EtcdUpgradeChecks#to}. */
+    /**
+     * An upgrade of etcd to check.
+     *
+     * @param options those that etcd on this node was started with; empty if they cannot be seen
+     * @param v2Keys whether its data has keys of the v2 API
+     */
     public record Upgrade(EtcdVersion target, Set<String> options, boolean v2Keys, EtcdUpgradeChecks.Log log) {}
 
     public HealthCheckInput(Observation seen, DecisionPolicy policy, HealthChecks.Facts facts) {
-        this(seen, policy, facts, ConditionCheck.find(seen, policy, facts), DoctorFacts.NONE, Optional.empty(), false);
+        this(seen, policy, facts, Optional.empty(), Optional.empty(), Optional.empty(), false);
+    }
+
+    public HealthCheckInput with(MemberDataComparison made) {
+        return new HealthCheckInput(seen, policy, facts, Optional.of(made), doctor, routing, fromOutside);
     }
 
     public HealthCheckInput with(DoctorFacts more) {
-        return new HealthCheckInput(seen, policy, facts, conditions, more, routing, fromOutside);
+        return new HealthCheckInput(seen, policy, facts, comparison, Optional.of(more), routing, fromOutside);
     }
 
-    public HealthCheckInput with(Optional<ProxyRouting> ofProxy) {
-        return new HealthCheckInput(seen, policy, facts, conditions, doctor, ofProxy, fromOutside);
+    public HealthCheckInput with(Optional<ProxyRouting> ofProxy, boolean isOutside) {
+        return new HealthCheckInput(seen, policy, facts, comparison, doctor, ofProxy, isOutside);
     }
 
-    public HealthCheckInput seenFromOutside() {
-        return new HealthCheckInput(seen, policy, facts, conditions, doctor, routing, true);
+    /** Returns the conditions that this process finds, and those that only periodic mode can find. */
+    List<Condition> conditions() {
+        List<Condition> found = new ArrayList<>(
+                isMember() ? ConditionDetector.of(seen, policy) : ConditionDetector.fromOutside(seen, policy));
+        if (facts.stored().isKnownTo(policy.role())) {
+            facts.stored().backups().condition().ifPresent(found::add);
+            facts.stored().recording().flatMap(RecordingHealth::condition).ifPresent(found::add);
+        }
+        Stream<Condition> told = facts.periodic().open().orElse(List.of()).stream()
+                .filter(it -> it.kind().source() == Condition.Source.PERIODIC_MODE && mayStillHold(it.kind()))
+                .filter(it -> found.stream().noneMatch(own -> own.kind() == it.kind()));
+        return Stream.concat(found.stream(), told).toList();
+    }
+
+    private boolean mayStillHold(Kind kind) {
+        return switch (kind) {
+            case DATA_DIFFERS, BAD_DATA -> !facts.periodic().hasJudgedOtherData(seen.dataDirectory());
+            case UNREACHED_MEMBER ->
+                seen.history().members().values().stream()
+                        .anyMatch(it -> it.unreachedSince().isPresent());
+            case DRILL_SKIPPED -> DrillSchedule.isDue(facts.stored().drilled(), facts.now());
+            default -> true;
+        };
     }
 
     public boolean isProxy() {

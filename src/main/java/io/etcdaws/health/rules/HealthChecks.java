@@ -10,19 +10,18 @@ import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.ManualPage;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.aws.LifecycleTransition;
-import io.etcdaws.model.check.HealthCheckName;
+import io.etcdaws.model.check.Condition;
+import io.etcdaws.model.check.Condition.Kind;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.model.etcd.SnapshotId;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /** Examines this node and its cluster, for {@code doctor}, {@code status} and the page. What is unknown is never ok. */
 public final class HealthChecks {
@@ -39,11 +38,7 @@ public final class HealthChecks {
      * @param periodic what is known about periodic mode on this node
      */
     public record Facts(
-            Instant now, AwsAccess aws, Machine machine, Metrics metrics, Stored stored, PeriodicModeState periodic) {
-        boolean wasDrilledWithin(Duration time) {
-            return stored.lastDrill().filter(at -> at.plus(time).isAfter(now)).isPresent();
-        }
-    }
+            Instant now, AwsAccess aws, Machine machine, Metrics metrics, Stored stored, PeriodicModeState periodic) {}
 
     /**
      * What AWS has answered to calls that change nothing.
@@ -73,8 +68,10 @@ public final class HealthChecks {
      * @param quota of the databases; empty if it is off, or if no member reports it
      * @param isQuotaOff whether a member reports that it has no quota
      * @param connections the members that each member is connected to, as its own metrics say
+     * @param uncompacted how many old revisions etcd keeps, if no compaction is seen; otherwise 0
      */
-    public record Metrics(OptionalLong quota, boolean isQuotaOff, Map<MemberId, Set<MemberId>> connections) {}
+    public record Metrics(
+            OptionalLong quota, boolean isQuotaOff, Map<MemberId, Set<MemberId>> connections, long uncompacted) {}
 
     /**
      * What the store has.
@@ -84,6 +81,8 @@ public final class HealthChecks {
      * @param orphaned snapshots with data that the cluster lacks
      * @param loss the files that the bucket has lost; only searched for if the cluster has no snapshot
      * @param recording empty if no changes are recorded
+     * @param bucket why it may keep no versions
+     * @param differing the members whose nodes have noted that their data differs
      * @param problem why all this is unknown
      */
     public record Stored(
@@ -94,7 +93,8 @@ public final class HealthChecks {
             Optional<Problem> unsafeNeighbor,
             Optional<LostBackupFiles> loss,
             Optional<RecordingHealth> recording,
-            Optional<HealthCheckResult> bucket,
+            Optional<Condition> bucket,
+            Set<MemberId> differing,
             Optional<String> problem) {
         public static Stored unread(BackupStatus backups, Optional<String> problem) {
             return new Stored(
@@ -106,6 +106,7 @@ public final class HealthChecks {
                     Optional.empty(),
                     Optional.empty(),
                     Optional.empty(),
+                    Set.of(),
                     problem);
         }
 
@@ -118,20 +119,31 @@ public final class HealthChecks {
 
     private HealthChecks() {}
 
-    /** Runs all checks, and returns the lines of {@code doctor} in their order. */
-    public static List<HealthCheckResult> of(HealthCheckInput input) {
-        List<HealthCheckResult> results = ProblemCauseRules.relate(
-                HealthCheckRegistry.ALL.stream()
-                        .flatMap(check -> check.of(input).stream())
-                        .toList(),
-                input);
-        Set<HealthCheckName> withProblem = results.stream()
-                .filter(it -> it.problem().isPresent())
-                .map(HealthCheckResult::name)
-                .collect(Collectors.toSet());
-        return results.stream()
-                .filter(it -> it.problem().isPresent() || !withProblem.contains(it.name()))
-                .sorted(Comparator.comparing(HealthCheckResult::name))
-                .toList();
+    /** Returns the findings before they are related, for the page, which adds newer ones. */
+    public static List<Finding> find(HealthCheckInput input) {
+        FindingCollector found = FindingCollector.in(Optional.of(input.seen()));
+        run(input, found);
+        return found.all();
+    }
+
+    /** Runs all checks. Findings of one rank on one line keep this order. */
+    static void run(HealthCheckInput input, FindingCollector found) {
+        new GroupChecks(input, found).run();
+        NodeChecks nodes = NodeChecks.of(input, found);
+        nodes.run();
+        input.conditions().stream()
+                .filter(it -> !SameDataCheck.overrules(it, input))
+                .forEach(found::report);
+        new EtcdChecks(input, found).run(nodes);
+        new MachineChecks(input, found).run();
+        new BackupChecks(input, found).run();
+        input.facts().periodic().check(found);
+        EtcdSettingsChecks.run(input, found);
+        SameDataCheck.run(input, found);
+        input.doctor().ifPresent(doctor -> {
+            doctor.v2Keys().ifPresent(it -> found.add(Kind.V2_KEYS, it));
+            doctor.installed().ifPresent(it -> new InstalledEtcdChecks(input.seen(), it, found).run());
+            doctor.upgrade().ifPresent(it -> new EtcdUpgradeChecks(it, found).run(input.seen()));
+        });
     }
 }

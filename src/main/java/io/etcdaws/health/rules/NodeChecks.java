@@ -1,17 +1,11 @@
 package io.etcdaws.health.rules;
 
-import static io.etcdaws.health.rules.HealthCheckResult.consequence;
-import static io.etcdaws.health.rules.HealthCheckResult.failed;
-import static io.etcdaws.health.rules.HealthCheckResult.passed;
-
-import io.etcdaws.health.rules.HealthCheckResult.Found;
 import io.etcdaws.membership.rules.Decider;
-import io.etcdaws.membership.rules.advice.EtcdExitAdvice;
 import io.etcdaws.membership.rules.advice.LocalEtcdAdvice;
 import io.etcdaws.membership.rules.advice.NodeFaultAdvice;
-import io.etcdaws.membership.rules.advice.UnfinishedRestore;
 import io.etcdaws.membership.rules.decision.Decision;
-import io.etcdaws.model.FoundClusters;
+import io.etcdaws.model.ClusterView;
+import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeerState.NotServing;
@@ -21,79 +15,98 @@ import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.aws.Instance;
-import io.etcdaws.model.check.Condition;
+import io.etcdaws.model.check.Condition.Kind;
 import io.etcdaws.model.check.HealthCheckName;
-import java.util.ArrayList;
+import io.etcdaws.model.etcd.Member;
+import io.etcdaws.model.etcd.MemberId;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Checks etcd on each instance that should be a member. It needs no more than a round has.
  *
  * @param next what the rules decide for this node; empty on a machine that is no member
+ * @param isUnattended whether periodic mode is known not to run on this member, so that nobody may complete a change
+ * @param connections see {@link HealthChecks.Metrics}
  */
 public record NodeChecks(
-        Observation seen, Optional<Decision> next, List<Condition> conditions, PeriodicModeState periodic) {
-    NodeChecks(HealthCheckInput input) {
-        this(
+        Observation seen,
+        DecisionPolicy policy,
+        Optional<Decision> next,
+        boolean isUnattended,
+        Map<MemberId, Set<MemberId>> connections,
+        FindingCollector found) {
+
+    static NodeChecks of(HealthCheckInput input, FindingCollector found) {
+        return new NodeChecks(
                 input.seen(),
+                input.policy(),
                 input.isMember() ? Optional.of(Decider.decide(input.seen(), input.policy())) : Optional.empty(),
-                input.conditions(),
-                input.facts().periodic());
+                input.isMember() && !input.facts().periodic().runs(),
+                input.facts().metrics().connections(),
+                found);
     }
 
     /** The members come before the instances that want to join, because no node joins while a member is down. */
-    public List<HealthCheckResult> all() {
-        Optional<UnfinishedChangeChecks> change = seen.clusters()
-                .withQuorum()
-                .map(view -> new UnfinishedChangeChecks(view, seen, toCompleteMembers(), isUnattended()));
+    public void run() {
+        Optional<ClusterView> view = seen.clusters().withQuorum();
         List<Instance> newcomers =
-                change.map(it -> seen.expectedWithout(it.view().members())).orElse(List.of());
-        Optional<String> awaited = change.flatMap(UnfinishedChangeChecks::awaited);
-        List<HealthCheckResult> results = new ArrayList<>();
-
+                view.map(it -> seen.expectedWithout(it.members())).orElse(List.of());
         new LocalEtcdAdvice(seen)
                 .cause()
-                .ifPresent(it -> results.add(HealthCheckResult.cause(HealthCheckName.NODES, it)));
-        seen.shouldRunEtcd().stream()
-                .filter(it -> !newcomers.contains(it))
-                .forEach(it -> check(it, Optional.empty()).ifPresent(results::add));
-        change.ifPresent(it -> results.addAll(it.all()));
-        newcomers.forEach(it -> check(it, awaited).ifPresent(results::add));
-        results.add(
-                passed(HealthCheckName.NODES, "etcd on each node answers this one, and is connected to the others"));
-        return results;
+                .ifPresent(it -> found.about(seen.self().id()).add(Kind.ETCD_FAILS, it));
+        seen.shouldRunEtcd().stream().filter(it -> !newcomers.contains(it)).forEach(it -> check(it, false));
+        view.ifPresent(it -> new UnfinishedChangeChecks(it, seen, this).run());
+        newcomers.forEach(it -> check(it, true));
+        seen.shouldRunEtcd().forEach(this::checkConnections);
+        found.pass(HealthCheckName.NODES, "etcd on each node answers this one, and is connected to the others");
     }
 
-    /** {@code awaited} is the member that keeps this instance from joining. */
-    private Optional<HealthCheckResult> check(Instance instance, Optional<String> awaited) {
-        Optional<HealthCheckResult> result = checkProbe(instance, awaited);
-        if (!seen.isSelf(instance.id())) {
-            return result;
-        }
-        LocalEtcdAdvice local = new LocalEtcdAdvice(seen);
-        if (local.cause().isPresent()) {
-            // The cause has its own result. A rule that holds etcd back is a second problem.
-            return result.filter(any -> next.filter(NodeChecks::needsOperator).isPresent());
-        }
-        return result.map(it ->
-                it instanceof Found found ? new Found(found.name(), local.addTo(found.found()), found.rank()) : it);
-    }
-
-    private Optional<HealthCheckResult> checkProbe(Instance instance, Optional<String> awaited) {
+    private void check(Instance instance, boolean isNew) {
         PeerState state = seen.etcdOn(instance).orElse(PeerState.Silent.NOT_ASKED);
         if (state instanceof Serving serving
                 && (serving.healthy() || serving.database().corrupt())) {
-            return Optional.empty();
+            return;
         }
-        String finding = instance.id() + " " + describe(state);
-        if (NodeFaultAdvice.of(instance, seen) == NodeFaultAdvice.TOO_FEW_OTHERS) {
-            return Optional.of(consequence(HealthCheckName.NODES, finding, NodeFaultAdvice.fixFor(instance, seen)));
+        LocalEtcdAdvice local = new LocalEtcdAdvice(seen);
+        FindingCollector about = found.about(instance.id());
+        String text = instance.id() + " " + describe(state);
+        Kind kind = isNew ? Kind.NOT_JOINED : kindOf(instance, state);
+        Decision own = next.orElse(null);
+        if (own == null || !seen.isSelf(instance.id())) {
+            about.add(kind, text, NodeFaultAdvice.fixFor(instance, seen));
+        } else if (state instanceof NotServing && (own instanceof Decision.Waiting || needsOperator(own))) {
+            Fix fix = own.fix().isEmpty()
+                    ? Fix.of(own.summary() + ". To see the details, run", EtcdAwsCommand.PLAN)
+                    : own.fix();
+            about.add(
+                    isNew && !needsOperator(own) ? kind : kindOf(own),
+                    text + ", because " + own.reason().why(),
+                    fix);
+        } else if (local.cause().isEmpty()) {
+            // A cause replaces what the probe has seen, which may be wrong: an etcd at another address does run.
+            Optional<Problem> unseen = local.unseenData();
+            about.add(
+                    unseen.isPresent() ? Kind.DATA_UNSEEN : kind,
+                    local.addTo(unseen.orElse(new Problem(text, local.fixFor(instance)))));
         }
-        return Optional.of(
-                state instanceof NotServing
-                        ? notRunning(instance, finding, awaited)
-                        : failed(HealthCheckName.NODES, finding, NodeFaultAdvice.fixFor(instance, seen)));
+    }
+
+    public static Kind kindOf(Decision held) {
+        return held.progress() == Decision.Progress.REFUSES ? Kind.RULE_REFUSES : Kind.RULE_WAITS;
+    }
+
+    private Kind kindOf(Instance instance, PeerState state) {
+        return switch (state.kind()) {
+            case NOT_SERVING -> seen.isSelf(instance.id()) ? Kind.NOT_STARTED : Kind.ETCD_STOPPED;
+            case SILENT, REJECTED -> Kind.NO_ANSWER;
+            case SERVING, FORMING, HOLDS_DATA ->
+                NodeFaultAdvice.of(instance, seen) == NodeFaultAdvice.TOO_FEW_OTHERS
+                        ? Kind.AWAITS_QUORUM
+                        : Kind.CUT_OFF;
+        };
     }
 
     private String describe(PeerState state) {
@@ -103,66 +116,34 @@ public record NodeChecks(
         return state instanceof Serving ? "is not connected to a quorum" : state.describe();
     }
 
-    private HealthCheckResult notRunning(Instance instance, String finding, Optional<String> awaited) {
-        if (dependsOnCluster()) {
-            return consequence(HealthCheckName.NODES, finding, Fix.of("follow the fix for the cluster"));
+    /** Finds the members that run, but to which this instance has no connection. */
+    private void checkConnections(Instance instance) {
+        if (seen.etcdOn(instance).orElse(null) instanceof Serving one) {
+            one.members().stream()
+                    .filter(other -> !other.id().equals(one.self())
+                            && seen.addressOf(other, one.cluster()).isPresent())
+                    .filter(other -> !connections
+                            .getOrDefault(one.self(), Set.of(other.id()))
+                            .contains(other.id()))
+                    .forEach(other -> about(other)
+                            .add(
+                                    Kind.NO_CONNECTION,
+                                    instance.id() + " has no connection to " + other,
+                                    Fix.on(
+                                            instance.id(),
+                                            "see why in etcd's log. The peer URL of that member is "
+                                                    + other.peerUrls().get(0),
+                                            ExternalCommand.LOG_OF_ETCD)));
         }
-        Optional<Decision> own = next.filter(
-                any -> seen.isSelf(instance.id()) && EtcdExitAdvice.in(seen).isEmpty());
-        if (awaited.isPresent() && own.filter(NodeChecks::needsOperator).isEmpty()) {
-            return consequence(
-                    HealthCheckName.NODES,
-                    finding + ", and is not a member yet",
-                    Fix.of("attend to " + awaited.get() + " first, because a new node waits for that member"));
-        }
-        return failed(
-                HealthCheckName.NODES,
-                own.flatMap(it -> explain(finding, it))
-                        .orElseGet(() -> new Problem(finding, NodeFaultAdvice.fixFor(instance, seen))));
     }
 
-    /** Says why etcd does not start on this node, if the rules, its settings or the last round show that. A start with data needs no round. */
-    private Optional<Problem> explain(String finding, Decision own) {
-        if (own.progress() == Decision.Progress.WAITS || own.progress() == Decision.Progress.REFUSES) {
-            return Optional.of(new Problem(
-                    finding + ", because " + own.reason().why(),
-                    own.fix().isEmpty()
-                            ? Fix.of(own.summary() + ". To see the details, run", EtcdAwsCommand.PLAN)
-                            : own.fix()));
-        }
-        return conditions.stream()
-                .filter(it -> it.kind() == Condition.Kind.HARMFUL_SETTING)
-                .map(Condition::problem)
-                .findFirst()
-                .or(() -> periodic.failedRound()
-                        .filter(any -> !seen.dataDirectory().holdsData()))
-                .map(it -> it.after(finding + ", and "));
-    }
-
-    /** Before the first cluster, during a restore, or without quorum, a start of etcd may never succeed. The advice for the cluster knows where it helps. */
-    private boolean dependsOnCluster() {
-        return UnfinishedRestore.in(seen).isPresent()
-                || seen.earlierBackup().cluster().isPresent()
-                || seen.clusters().withoutQuorum().isPresent()
-                || mayHaveLostAllData(seen)
-                || (ClusterVerdict.of(seen).equals(ClusterVerdict.NO_CLUSTER)
-                        && next.filter(Decision.Wait.class::isInstance).isPresent());
-    }
-
-    /** A node that has its data starts etcd by itself. No node can see the disk of another one. */
-    static boolean mayHaveLostAllData(Observation seen) {
-        return seen.clusters().kind() == FoundClusters.Kind.NOTHING
-                && seen.tag().filter(tag -> !tag.forming()).isPresent()
-                && !seen.dataDirectory().holdsData();
-    }
-
-    private boolean isUnattended() {
-        return next.isPresent() && !periodic.runs();
+    FindingCollector about(Member member) {
+        return found.about(seen.nameOf(member));
     }
 
     /** Only periodic mode completes a change that a start of etcd has left open. */
     Fix toCompleteMembers() {
-        return isUnattended()
+        return isUnattended
                 ? Fix.of(
                         "only periodic mode promotes learners and removes dead members. Unless it runs on another node, start it",
                         ExternalCommand.START_PERIODIC_MODE.here())

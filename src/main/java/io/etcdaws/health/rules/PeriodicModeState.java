@@ -6,11 +6,11 @@ import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.check.Condition;
+import io.etcdaws.model.check.Condition.Kind;
 import io.etcdaws.model.check.HealthCheckName;
 import io.etcdaws.model.etcd.MemberId;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * What is known about periodic mode on this node.
@@ -19,28 +19,21 @@ import java.util.stream.Stream;
  * @param member the one whose data this node had in its last observation, if that is known
  */
 public record PeriodicModeState(
-        boolean runs, Optional<List<Condition>> open, Optional<HealthCheckResult> fault, Optional<MemberId> member) {
+        boolean runs, Optional<List<Condition>> open, Optional<Problem> fault, Optional<MemberId> member) {
     /** The node runs only one-shot mode, or this machine looks at the group from outside. */
-    public static final PeriodicModeState NOT_USED = new PeriodicModeState(false, Optional.empty(), Optional.empty());
-
-    private PeriodicModeState(boolean runs, Optional<List<Condition>> open, Optional<HealthCheckResult> fault) {
-        this(runs, open, fault, Optional.empty());
-    }
+    public static final PeriodicModeState NOT_USED =
+            new PeriodicModeState(false, Optional.empty(), Optional.empty(), Optional.empty());
 
     public static PeriodicModeState running(Optional<List<Condition>> open) {
-        return new PeriodicModeState(true, open, Optional.empty());
+        return new PeriodicModeState(true, open, Optional.empty(), Optional.empty());
     }
 
     public static PeriodicModeState failing(Optional<List<Condition>> open, String reason) {
-        return new PeriodicModeState(
-                true,
-                open,
-                Optional.of(HealthCheckResult.failed(
-                        HealthCheckName.PERIODIC_MODE,
-                        "the last round of periodic mode has failed: " + reason,
-                        Fix.of(
-                                "correct this, and wait for the next round. If only periodic mode keeps failing, restart it",
-                                ExternalCommand.RESTART_PERIODIC_MODE.here()))));
+        Fix fix = Fix.of(
+                "correct this, and wait for the next round. If only periodic mode keeps failing, restart it",
+                ExternalCommand.RESTART_PERIODIC_MODE.here());
+        Problem problem = new Problem("on this node, the last round of periodic mode has failed: " + reason, fix);
+        return new PeriodicModeState(true, open, Optional.of(problem), Optional.empty());
     }
 
     public PeriodicModeState withDataOf(Optional<MemberId> observed) {
@@ -56,28 +49,21 @@ public record PeriodicModeState(
                                 .isPresent());
     }
 
-    /** Why the last round has failed, if it has. */
-    Optional<Problem> failedRound() {
-        return fault.filter(any -> runs).flatMap(HealthCheckResult::problem);
+    void check(FindingCollector found) {
+        fault.ifPresent(it -> found.add(runs ? Kind.ROUND_FAILED : Kind.PERIODIC_MODE_DOWN, it));
+        open.ifPresent(any -> found.pass(HealthCheckName.JOBS, "none has failed or stalled"));
     }
 
-    List<HealthCheckResult> check() {
-        return Stream.concat(
-                        fault.stream(),
-                        open.stream()
-                                .map(any ->
-                                        HealthCheckResult.passed(HealthCheckName.JOBS, "none has failed or stalled")))
-                .toList();
-    }
-
-    /** The result of a check that each round makes, too. A command is a new process, so it may pass where periodic mode fails. */
-    HealthCheckResult passedByCommand(HealthCheckName name, String finding) {
-        return runs && fault.isPresent()
-                ? HealthCheckResult.warning(
-                        name,
-                        finding + ", but periodic mode may fail at this",
-                        Fix.of("see the check '" + HealthCheckName.PERIODIC_MODE + "'"))
-                : HealthCheckResult.passed(name, finding);
+    /** Passes a check that each round makes, too. A command is a new process, so it may pass where periodic mode fails. */
+    void passForCommand(HealthCheckName name, String finding, FindingCollector found) {
+        if (runs && fault.isPresent()) {
+            found.on(name)
+                    .warn(
+                            Kind.CHECK_SKIPPED,
+                            finding + ", but periodic mode may fail at this",
+                            Fix.of("see the check '" + HealthCheckName.PERIODIC_MODE + "'"));
+        }
+        found.pass(name, finding);
     }
 
     /** The lock file is the evidence that this node has run periodic mode. */
@@ -101,9 +87,6 @@ public record PeriodicModeState(
     }
 
     private static PeriodicModeState failed(String finding, Fix fix) {
-        return new PeriodicModeState(
-                false,
-                Optional.empty(),
-                Optional.of(HealthCheckResult.failed(HealthCheckName.PERIODIC_MODE, finding, fix)));
+        return new PeriodicModeState(false, Optional.empty(), Optional.of(new Problem(finding, fix)), Optional.empty());
     }
 }

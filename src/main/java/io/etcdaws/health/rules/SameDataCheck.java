@@ -1,53 +1,97 @@
 package io.etcdaws.health.rules;
 
+import io.etcdaws.membership.rules.comparison.ComparisonSchedule;
 import io.etcdaws.membership.rules.comparison.MemberDataComparison;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.Observation;
-import io.etcdaws.model.ObservedCluster;
 import io.etcdaws.model.PeerState;
+import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.check.Condition;
+import io.etcdaws.model.check.Condition.Kind;
 import io.etcdaws.model.check.HealthCheckName;
 import io.etcdaws.model.etcd.EtcdVersion;
 import io.etcdaws.model.etcd.Member;
 import java.util.List;
 import java.util.Optional;
 
-/** The check of {@code etcd-aws doctor} that all voters have the same data. */
+/** Checks that all voters have the same data. */
 public final class SameDataCheck {
+
+    /** A member applies no writes while it computes its hash. With this size, that takes about 50 ms. */
+    private static final long SMALL_BYTES = 256_000_000;
 
     private SameDataCheck() {}
 
-    /** etcd 2 has no hash of its keys. */
-    public static boolean isPossible(Observation seen) {
-        return seen.etcdVersions().stream().map(EtcdVersion::parse).anyMatch(it -> it.atLeast(3, 0));
+    /** Returns the cluster if its members can be compared. etcd 2 has no hash of its keys. */
+    public static Optional<ClusterView> comparable(Observation seen) {
+        return seen.clusters()
+                .view()
+                .filter(ComparisonSchedule::hasPair)
+                .filter(any ->
+                        seen.etcdVersions().stream().map(EtcdVersion::parse).anyMatch(it -> it.atLeast(3, 0)));
     }
 
-    static List<HealthCheckResult> of(HealthCheckInput input) {
-        return input.doctor().comparison().stream()
-                .map(it -> of(it, ObservedCluster.in(input.seen()).orElseThrow().view()))
-                .toList();
+    /**
+     * Returns the cluster if {@code status} should compare it, because no node learns what the others have found. A large database needs a reason: a
+     * node has noted a difference, or a change waits although all voters are healthy. Only members can expect to reach the peer ports.
+     */
+    public static Optional<ClusterView> worthComparing(HealthCheckInput input) {
+        return comparable(input.seen())
+                .filter(view -> input.isMember()
+                        && (view.voters().stream()
+                                        .allMatch(it -> view.databaseOf(it).inUse() <= SMALL_BYTES)
+                                || !input.facts().stored().differing().isEmpty()
+                                || (view.voters().stream().allMatch(view::healthy)
+                                        && !UnfinishedChangeChecks.changes(input.seen(), input.policy())
+                                                .isEmpty())));
     }
 
-    /** Fails also if a voter that serves could not be compared. Other checks report those that do not serve. */
-    public static HealthCheckResult of(MemberDataComparison comparison, ClusterView view) {
-        Optional<Condition> difference = comparison.condition();
+    /** Periodic mode knows more about a difference than one comparison, but {@code doctor} must show the present. */
+    static boolean overrules(Condition condition, HealthCheckInput input) {
+        return condition.kind() == Kind.DATA_DIFFERS
+                && input.comparison()
+                        .filter(it -> input.doctor().isPresent()
+                                || (it.isUnanimous() && it.unread().isEmpty()))
+                        .isPresent();
+    }
+
+    static void run(HealthCheckInput input, FindingCollector found) {
+        Optional<ClusterView> view = input.seen().clusters().view();
+        Optional<MemberDataComparison> comparison = input.comparison();
+        Optional<Condition> difference = comparison.flatMap(MemberDataComparison::condition);
+        List<Member> agreeing = comparison.map(MemberDataComparison::majority).orElse(List.of());
         if (difference.isPresent()) {
-            return HealthCheckResult.failed(
-                    HealthCheckName.SAME_DATA, difference.get().problem());
+            found.report(difference.get());
+        } else if (view.isPresent()) {
+            view.get().members().stream()
+                    .filter(it -> input.facts().stored().differing().contains(it.id()) && !agreeing.contains(it))
+                    .forEach(it -> found.warn(
+                            Kind.DATA_DIFFERS,
+                            "the node of " + it + " has noted that its data differs from that of the majority",
+                            Fix.of("compare the members. Run on a member", EtcdAwsCommand.DOCTOR)));
+            comparison.filter(any -> input.doctor().isPresent()).ifPresent(it -> requireAll(it, view.get(), found));
         }
+    }
+
+    /** Other checks report the voters that do not serve. */
+    private static void requireAll(MemberDataComparison comparison, ClusterView view, FindingCollector found) {
         List<Member> agreeing = comparison.majority();
-        boolean complete = view.voters().stream()
-                .allMatch(voter -> agreeing.contains(voter) || !(view.stateOf(voter) instanceof PeerState.Serving));
-        return complete && !agreeing.isEmpty()
-                ? HealthCheckResult.passed(
-                        HealthCheckName.SAME_DATA,
-                        agreeing.size() + " of " + view.voters().size() + " voters were compared, and agree at "
-                                + comparison.readings().get(0).point())
-                : HealthCheckResult.failed(
-                        HealthCheckName.SAME_DATA,
-                        "not all voters could be compared: " + String.join("; ", comparison.evidence()),
-                        Fix.of(
-                                "correct what these answers show, and run this again. The comparison requires one version of etcd, and an answer from the peer port of each voter"));
+        if (!agreeing.isEmpty()
+                && view.voters().stream()
+                        .allMatch(voter ->
+                                agreeing.contains(voter) || !(view.stateOf(voter) instanceof PeerState.Serving))) {
+            found.pass(
+                    HealthCheckName.SAME_DATA,
+                    agreeing.size() + " of " + view.voters().size() + " voters were compared, and agree at "
+                            + comparison.readings().get(0).point());
+        } else {
+            found.on(HealthCheckName.SAME_DATA)
+                    .add(
+                            Kind.CHECK_FAILED,
+                            "not all voters could be compared: " + String.join("; ", comparison.evidence()),
+                            Fix.of(
+                                    "correct what these answers show, and run this again. The comparison requires one version of etcd, and an answer from the peer port of each voter"));
+        }
     }
 }

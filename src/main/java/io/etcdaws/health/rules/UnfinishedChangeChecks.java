@@ -1,57 +1,67 @@
 package io.etcdaws.health.rules;
 
-import static io.etcdaws.health.rules.HealthCheckResult.failed;
-
+import io.etcdaws.membership.rules.PeriodicModeRules;
 import io.etcdaws.membership.rules.advice.NodeFaultAdvice;
 import io.etcdaws.membership.rules.change.DeadMemberRemovalRules;
+import io.etcdaws.membership.rules.change.DeadMemberRemovalRules.Verdict;
+import io.etcdaws.membership.rules.change.LearnerRules;
 import io.etcdaws.membership.rules.change.PauseRules;
 import io.etcdaws.model.ClusterView;
+import io.etcdaws.model.DecisionPolicy;
+import io.etcdaws.model.MemberRecord;
 import io.etcdaws.model.Observation;
+import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
+import io.etcdaws.model.aws.Instance;
+import io.etcdaws.model.aws.LifecycleState;
 import io.etcdaws.model.aws.LifecycleTransition;
-import io.etcdaws.model.check.HealthCheckName;
+import io.etcdaws.model.check.Condition.Kind;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.tag.OperatorPause;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/**
- * Names the members of a cluster with quorum that have yet to leave, to get their vote, or to get a new root volume.
- *
- * @param toComplete the fix for a change that nothing is known to prevent
- * @param isUnattended whether periodic mode is known not to run on this member, so that nobody may complete a change
- */
-record UnfinishedChangeChecks(ClusterView view, Observation seen, Fix toComplete, boolean isUnattended) {
+/** Names the members of a cluster with quorum that have yet to leave, to get their vote, or to get a new root volume. */
+public record UnfinishedChangeChecks(ClusterView view, Observation seen, NodeChecks nodes) {
+
+    /** Describes what is under way. The group can be healthy meanwhile. */
+    public static List<String> changes(Observation seen, DecisionPolicy policy) {
+        Stream<String> instances = seen.group().instances().stream()
+                .flatMap(instance -> instance.lifecycle().stream()
+                        .filter(it -> !it.isInService()
+                                && !it.isParked()
+                                && it.standing() != LifecycleState.Standing.WARM_POOL)
+                        .map(state -> instance.id() + " is " + state));
+        Stream<String> members = seen.clusters().withQuorum().stream()
+                .flatMap(view ->
+                        Stream.concat(
+                                view.members().stream()
+                                        .flatMap(it -> PeriodicModeRules.nextStepOf(it, view, seen, policy)
+                                                .map(step -> it + " has yet to " + step)
+                                                .stream()),
+                                seen.expectedWithout(view.members()).stream().map(it -> it.id() + " has yet to join")));
+        return Stream.concat(instances, members).toList();
+    }
+
     /** A member that is down also holds up the other changes, so they are only reported if there is none. */
-    List<HealthCheckResult> all() {
-        if (down().findAny().isPresent()) {
-            return down().flatMap(
-                            member -> seen.expects(member) ? displaced(member).stream() : Stream.of(leftOver(member)))
-                    .map(problem -> failed(HealthCheckName.NODES, problem))
-                    .toList();
+    void run() {
+        List<Member> down =
+                view.members().stream().filter(member -> !view.healthy(member)).toList();
+        for (Member member : down) {
+            (seen.expects(member) ? displaced(member) : Optional.of(leftOver(member)))
+                    .ifPresent(it -> nodes.about(member).add(Kind.STALE_MEMBER, it));
         }
-        return Stream.concat(lackingVotes(), heldRootVolumes())
-                .map(problem -> failed(HealthCheckName.CLUSTER, problem))
-                .toList();
-    }
-
-    /** The member that a new node waits for. */
-    Optional<String> awaited() {
-        return Stream.concat(down(), learners())
-                .findFirst()
-                .map(member ->
-                        seen.instanceOf(member).map(it -> it.id().value()).orElse(member.toString()));
-    }
-
-    private Stream<Member> down() {
-        return view.members().stream().filter(member -> !view.healthy(member));
-    }
-
-    private Stream<Member> learners() {
-        return view.members().stream().filter(Member::learner).filter(seen::expects);
+        if (down.isEmpty()) {
+            view.members().stream()
+                    .filter(Member::learner)
+                    .filter(seen::expects)
+                    .forEach(this::checkLearner);
+            view.voters().forEach(this::checkRootVolume);
+        }
     }
 
     /** The check of an instance passes if any member is healthy there, so it does not name a second member of that instance. */
@@ -60,64 +70,72 @@ record UnfinishedChangeChecks(ClusterView view, Observation seen, Fix toComplete
                 .filter(instance -> view.members().stream()
                         .filter(view::healthy)
                         .anyMatch(other -> seen.instanceOf(other).equals(Optional.of(instance))))
-                .map(instance -> new Problem(
-                        member + " does not answer, and " + instance.id() + " runs another member",
-                        Fix.of(
-                                "an instance can have only one member. Unless the silent one still runs somewhere, remove it",
-                                ExternalCommand.removeMember(member.id()))));
+                .map(
+                        instance -> new Problem(
+                                member + " does not answer, and " + instance.id() + " runs another member",
+                                toRemove(
+                                        member,
+                                        "an instance can have only one member. Unless the silent one still runs somewhere, remove it")));
     }
 
     /** Explains why a member is still listed although it is down, and the group expects no instance for it. */
     private Problem leftOver(Member member) {
         String stays = member + " is down, and stays a member because ";
-        NodeFaultAdvice fault = NodeFaultAdvice.of(member, view, seen);
-        if (fault == NodeFaultAdvice.INSTANCE_UNDESCRIBED) {
+        if (NodeFaultAdvice.of(member, view, seen) == NodeFaultAdvice.INSTANCE_UNDESCRIBED) {
             return new Problem(
                     stays + "EC2 does not answer for its instance",
-                    Fix.of(
-                            "wait if its zone is disrupted. To let its replacement join now, remove the member",
-                            ExternalCommand.removeMember(member.id())));
+                    toRemove(
+                            member,
+                            "wait if its zone is disrupted. To let its replacement join now, remove the member"));
         }
-        boolean foreign = DeadMemberRemovalRules.isForeign(member, seen);
-        if (!foreign && PauseRules.protecting(member, view, seen).isPresent()) {
+        if (!DeadMemberRemovalRules.isForeign(member, seen)
+                && PauseRules.protecting(member, view, seen).isPresent()) {
             return new Problem(stays + "the group is paused", OperatorPause.TO_END);
         }
         String finding = member + " " + view.stateOf(member).describe();
-        boolean isRemovable = !foreign
-                && DeadMemberRemovalRules.isUnresponsive(member, view)
-                && (seen.isGone(member)
-                        || fault == NodeFaultAdvice.INSTANCE_STOPPED
-                        || (fault == NodeFaultAdvice.ETCD_STOPPED
-                                && seen.instanceOf(member).isEmpty()));
-        return isRemovable
-                ? new Problem(finding + ", and is still a member", toComplete)
-                : new Problem(
+        return DeadMemberRemovalRules.judge(member, view, seen, nodes.policy()).kind() == Verdict.Kind.STAYS
+                ? new Problem(
                         finding + ", and no instance in service is known for this member",
-                        Fix.of(
-                                "look at etcd on its machine. Only if it will not come back, remove the member",
-                                ExternalCommand.removeMember(member.id())));
+                        toRemove(
+                                member,
+                                "look at etcd on its machine. Only if it will not come back, remove the member"))
+                : new Problem(finding + ", and is still a member", nodes.toCompleteMembers());
+    }
+
+    private static Fix toRemove(Member member, String text) {
+        return Fix.of(text, ExternalCommand.removeMember(member.id()));
     }
 
     /** While a voter waits for its successor, the cluster is complete, and a learner is no problem if periodic mode promotes it. */
-    private Stream<Problem> lackingVotes() {
-        boolean isMissed = isUnattended
-                || ClusterVerdict.of(seen).fails()
-                || !seen.expectedWithout(view.members()).isEmpty();
-        return learners()
-                .filter(any -> isMissed)
-                .map(learner -> new Problem(learner + " is a learner, and has no vote yet", toComplete));
+    private void checkLearner(Member learner) {
+        String text = learner + " is a learner, and has no vote yet";
+        if (LearnerRules.isRiskyAsVoter(learner, view, seen)) {
+            MemberRecord record = seen.recordOf(learner);
+            Duration left = seen.now()
+                    .until(record.failedAt().plus(nodes.policy().membership().stableAfter()));
+            text += ". It has to "
+                    + PeriodicModeRules.nextStepOf(learner, view, seen, nodes.policy())
+                            .orElse("become a voter")
+                    + (record.unread().isPresent() ? "" : " (" + ObservationText.duration(left) + " left)");
+        } else if (!nodes.isUnattended()
+                && !ClusterVerdict.of(seen).fails()
+                && seen.expectedWithout(view.members()).isEmpty()) {
+            return;
+        }
+        nodes.about(learner).add(Kind.LEARNER_WAITS, text, nodes.toCompleteMembers());
     }
 
-    private Stream<Problem> heldRootVolumes() {
-        return view.voters().stream()
-                .filter(voter -> view.marginWhileAway(voter.id(), view::healthy) < 0)
-                .filter(any -> seen.expectedWithout(view.voters()).isEmpty())
-                .flatMap(voter -> seen.instanceOf(voter).stream())
-                .filter(instance -> instance.lifecycle()
-                        .filter(it -> it.replacesRootVolume() && it.waitsAt(LifecycleTransition.TERMINATING))
-                        .isPresent())
-                .map(instance -> new Problem(
-                        instance.id() + " waits for a new root volume, because its reboot would cost the quorum",
-                        Fix.of("give the group three instances")));
+    private void checkRootVolume(Member voter) {
+        seen.instanceOf(voter)
+                .filter(any -> view.marginWhileAway(voter.id(), view::healthy) < 0
+                        && seen.expectedWithout(view.voters()).isEmpty())
+                .flatMap(Instance::lifecycle)
+                .filter(it -> it.replacesRootVolume() && it.waitsAt(LifecycleTransition.TERMINATING))
+                .ifPresent(any -> nodes.about(voter)
+                        .add(
+                                Kind.ROOT_VOLUME_HELD,
+                                seen.nameOf(voter)
+                                        + " waits for a new root volume, because its reboot would cost the quorum",
+                                Fix.of("give the group three instances")));
     }
 }

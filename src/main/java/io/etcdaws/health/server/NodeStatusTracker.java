@@ -6,11 +6,10 @@ import io.etcdaws.backup.rules.RecordingHealth;
 import io.etcdaws.health.page.PageHeadline;
 import io.etcdaws.health.page.PageView;
 import io.etcdaws.health.rules.ClusterVerdict;
-import io.etcdaws.health.rules.ConditionCheck;
-import io.etcdaws.health.rules.HealthCheckResult;
+import io.etcdaws.health.rules.Diagnosis;
+import io.etcdaws.health.rules.Finding;
+import io.etcdaws.health.rules.FindingCollector;
 import io.etcdaws.health.rules.NodeChecks;
-import io.etcdaws.health.rules.PeriodicModeState;
-import io.etcdaws.health.rules.ProblemCauseRules;
 import io.etcdaws.membership.report.DecisionJson;
 import io.etcdaws.membership.report.InterventionAuditRecord;
 import io.etcdaws.membership.report.MembershipAuditRecord;
@@ -20,14 +19,15 @@ import io.etcdaws.membership.round.ports.RoundResult;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.DecisionReason;
 import io.etcdaws.membership.rules.lifecycle.JoinEligibilityRules;
+import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.DecisionPolicy.Role;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.Fix;
-import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.aws.TerminationNotice;
 import io.etcdaws.model.check.Condition;
+import io.etcdaws.model.check.Condition.Kind;
 import io.etcdaws.model.check.HealthCheckName;
 import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.time.MonotonicTime;
@@ -40,6 +40,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Function;
@@ -70,6 +71,7 @@ public final class NodeStatusTracker implements RoundListener {
     private Function<HostAddress, Optional<Instant>> expiry = address -> Optional.empty();
     private Optional<String> problem = Optional.empty();
     private Optional<PageChecks> pageChecks = Optional.empty();
+    private Optional<DecisionPolicy> policy = Optional.empty();
     private Optional<Shown> shown = Optional.empty();
 
     /** Caches the last answer for the page. */
@@ -138,7 +140,8 @@ public final class NodeStatusTracker implements RoundListener {
         expiry = known;
     }
 
-    public synchronized void checkWith(PageChecks.Starter starter) {
+    public synchronized void checkWith(DecisionPolicy inEffect, PageChecks.Starter starter) {
+        policy = Optional.of(inEffect);
         pageChecks = Optional.of(new PageChecks(starter));
     }
 
@@ -158,8 +161,8 @@ public final class NodeStatusTracker implements RoundListener {
     synchronized PageView view(long after) {
         Optional<Observation> seen = observed.flatMap(RoundResult::observation);
         Optional<PageChecks.Checked> checks = checks();
-        List<HealthCheckResult> results = results(checks);
-        ClusterVerdict verdict = timeline.verdict().after(results);
+        Diagnosis diagnosis = diagnose(checks, seen);
+        ClusterVerdict verdict = diagnosis.verdict();
         boolean isOpen = checks.isEmpty() && !verdict.fails();
         return new PageView(
                 seen.map(NodePageTexts::title).orElse("etcd-aws"),
@@ -170,58 +173,57 @@ public final class NodeStatusTracker implements RoundListener {
                 observed.flatMap(RoundResult::decision)
                         .map(NodePageTexts::detail)
                         .orElse("The first round is not finished yet."),
-                ProblemCauseRules.causeFirst(results),
+                diagnosis.distinct().stream().map(Finding::shown).toList(),
                 seen.map(it -> InstanceCardBuilder.of(it, quota, expiry)).orElse(List.of()),
                 recording.map(NodePageTexts::recording).orElse(null),
                 timeline.after(after));
     }
 
-    /** Returns the results of the checks, and what the last round knows in addition. No finding is repeated. */
-    private List<HealthCheckResult> results(Optional<PageChecks.Checked> checks) {
-        List<HealthCheckResult> results =
+    /** Adds what the last round knows to the findings of the checks, unless they have that kind already. */
+    private Diagnosis diagnose(Optional<PageChecks.Checked> checks, Optional<Observation> seen) {
+        List<Finding> checked =
                 new ArrayList<>(checks.map(PageChecks.Checked::results).orElse(List.of()));
+        FindingCollector found = FindingCollector.in(seen);
         if (checks.filter(it -> it.ofMembers().equals(timeline.verdict())).isEmpty()) {
             // The checks may take long, and the round has newer facts about the members.
-            results.removeIf(it -> it.name() == HealthCheckName.NODES || it.name() == HealthCheckName.CLUSTER);
-            results.addAll(nodesOfLastRound());
+            checked.removeIf(it -> it.check() == HealthCheckName.NODES || it.check() == HealthCheckName.CLUSTER);
+            checkNodesOfLastRound(found);
         }
-        Stream.concat(
-                        conditions.all().stream().map(ConditionCheck::resultOf),
-                        problemsOfPeriodicMode().stream()
-                                .map(it -> HealthCheckResult.failed(HealthCheckName.PERIODIC_MODE, it)))
-                .forEach(more -> {
-                    if (results.stream().noneMatch(it -> it.finding().contains(more.finding()))) {
-                        results.add(more);
-                    }
-                });
-        return results;
+        List<Finding> known = found.diagnose(timeline.verdict(), checked).findings();
+        Stream.concat(conditions.all().stream(), problemsOfPeriodicMode().stream())
+                .filter(more -> known.stream().noneMatch(it -> it.kind() == more.kind()))
+                .forEach(more -> (more.kind().source() == Condition.Source.DIAGNOSIS
+                                ? found.on(HealthCheckName.PERIODIC_MODE)
+                                : found)
+                        .report(more));
+        return found.diagnose(timeline.verdict(), checked);
     }
 
-    /** Returns nothing without quorum, because the advice for a node then depends on the advice for the cluster, which the decision gives. */
-    private List<HealthCheckResult> nodesOfLastRound() {
+    /** Finds nothing without quorum, because the advice for a node then depends on the advice for the cluster, which the decision gives. */
+    private void checkNodesOfLastRound(FindingCollector found) {
         Optional<Decision> decision = last.flatMap(RoundResult::decision).filter(any -> role == Role.MEMBER);
-        return last.flatMap(RoundResult::observation)
+        last.flatMap(RoundResult::observation)
                 .filter(seen -> seen.clusters().serves())
-                .map(seen -> new NodeChecks(
-                                seen, decision, conditions.all(), PeriodicModeState.running(Optional.empty()))
-                        .all())
-                .orElse(List.of());
+                .ifPresent(seen ->
+                        policy.ifPresent(it -> new NodeChecks(seen, it, decision, false, Map.of(), found).run()));
     }
 
-    private List<Problem> problemsOfPeriodicMode() {
-        List<Problem> problems = new ArrayList<>();
-
+    private List<Condition> problemsOfPeriodicMode() {
+        List<Condition> problems = new ArrayList<>();
         observed.flatMap(RoundResult::decision)
                 .filter(decision -> NodePageTexts.needsHelp(decision, PageHeadline.of(timeline.verdict())))
-                .ifPresent(it -> problems.add(it.problem()));
+                .ifPresent(it -> problems.add(new Condition(NodeChecks.kindOf(it), it.problem())));
         last.filter(round -> round.failed() && round.decision().isEmpty())
-                .ifPresent(it -> problems.add(new Problem(
-                        "the last round failed: " + it.result(), Fix.of("find the cause", EtcdAwsCommand.DOCTOR))));
+                .ifPresent(it -> problems.add(new Condition(
+                        Kind.ROUND_FAILED,
+                        "the last round failed: " + it.result(),
+                        Fix.of("find the cause", EtcdAwsCommand.DOCTOR))));
         problem.map(it -> "the new configuration is invalid, so the old one is still used: " + it)
-                .ifPresent(text -> problems.add(new Problem(text, Fix.of("correct it"))));
+                .ifPresent(text -> problems.add(new Condition(Kind.CONFIGURATION_INVALID, text, "correct it")));
         notice().filter(it -> it.kind() != TerminationNotice.Kind.WARM_POOL)
                 .map(it -> "this instance is terminating: " + it.detail())
-                .ifPresent(text -> problems.add(new Problem(text, JoinEligibilityRules.FIX_IF_LEAVING)));
+                .ifPresent(text ->
+                        problems.add(new Condition(Kind.TERMINATING, text, JoinEligibilityRules.FIX_IF_LEAVING)));
         return problems;
     }
 
@@ -253,9 +255,7 @@ public final class NodeStatusTracker implements RoundListener {
         notice().ifPresent(it -> json.add("notice", Json.tree(it)));
         json.add(
                 "conditions",
-                Json.tree(conditions.all().stream()
-                        .map(NodeStatusTracker::condition)
-                        .toList()));
+                Json.tree(conditions.all().stream().map(this::condition).toList()));
         observed.flatMap(RoundResult::observation)
                 .ifPresent(it -> json.add("observation", ObservationJson.of(it, clock.toWallClock(it.now()))));
         backups.ifPresent(it -> json.add("backups", backups(it, now)));
@@ -267,9 +267,16 @@ public final class NodeStatusTracker implements RoundListener {
         return Json.text(json);
     }
 
-    private static JsonObject condition(Condition condition) {
+    private String subjectOf(Condition condition) {
+        FindingCollector found = FindingCollector.in(observed.flatMap(RoundResult::observation));
+        found.report(condition);
+        return found.all().get(0).subject();
+    }
+
+    private JsonObject condition(Condition condition) {
         JsonObject json = new JsonObject();
         json.add("kind", Json.tree(condition.kind()));
+        json.addProperty("subject", subjectOf(condition));
         json.addProperty("message", condition.message());
         json.addProperty("fix", condition.fix().toString());
         json.add("advice", Json.tree(condition.fix().shown()));

@@ -2,10 +2,13 @@ package io.etcdaws.health.server;
 
 import io.etcdaws.backup.rules.RecordingHealth;
 import io.etcdaws.health.rules.ClusterVerdict;
-import io.etcdaws.health.rules.HealthCheckResult;
+import io.etcdaws.health.rules.Finding;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.Problem;
+import io.etcdaws.model.check.Condition;
+import io.etcdaws.model.check.Condition.Kind;
 import io.etcdaws.model.check.HealthCheckName;
 import io.etcdaws.model.time.MonotonicTime;
 import io.etcdaws.platform.files.FileErrors;
@@ -21,11 +24,11 @@ public final class PageChecks {
 
     /** Starts the checks, and does not wait for them. */
     public interface Starter {
-        CompletableFuture<List<HealthCheckResult>> start(Observation seen, Optional<RecordingHealth> recording);
+        CompletableFuture<List<Finding>> start(Observation seen, Optional<RecordingHealth> recording);
     }
 
     /** Holds the results, and the verdict on the members at the time of the checks. */
-    record Checked(ClusterVerdict ofMembers, List<HealthCheckResult> results) {}
+    record Checked(ClusterVerdict ofMembers, List<Finding> results) {}
 
     private record Attempt(MonotonicTime observedAt, MonotonicTime startedAt, CompletableFuture<Checked> result) {}
 
@@ -48,7 +51,7 @@ public final class PageChecks {
                     seen.now(),
                     now,
                     starter.start(seen, recording)
-                            .exceptionally(PageChecks::failed)
+                            .exceptionally(failure -> failed(failure, seen))
                             .thenApply(it -> new Checked(ClusterVerdict.of(seen), it))));
         }
         return latest.filter(it -> it.result().isDone())
@@ -56,10 +59,11 @@ public final class PageChecks {
                 .map(it -> it.result().join());
     }
 
-    private static List<HealthCheckResult> failed(Throwable failure) {
-        return List.of(HealthCheckResult.failed(
-                HealthCheckName.NODE,
+    private static List<Finding> failed(Throwable failure, Observation seen) {
+        Problem problem = new Problem(
                 "the checks could not run: " + FileErrors.describe(failure),
-                Fix.of("run them yourself", EtcdAwsCommand.DOCTOR)));
+                Fix.of("run them yourself", EtcdAwsCommand.DOCTOR));
+        return List.of(new Finding(
+                Kind.CHECK_FAILED, seen.self().id().value(), problem, HealthCheckName.NODE, Condition.Rank.FAULT));
     }
 }

@@ -324,6 +324,7 @@ public final class PrometheusMetrics implements RoundListener {
 
     private void reportConditions(GaugeWithCallback.Callback gauge) {
         Stream.of(Condition.Kind.values())
+                .filter(kind -> kind.source() != Condition.Source.DIAGNOSIS)
                 .map(PrometheusMetrics::lowerCase)
                 .forEach(kind -> gauge.call(valueOf(kind), kind));
     }

@@ -29,7 +29,7 @@ final class TimelineRecorder {
 
     private Optional<SnapshotPosition> snapshot = Optional.empty();
     private String decision = "";
-    private ClusterVerdict verdict = new ClusterVerdict(ClusterVerdict.Level.PROBLEM, "Not known yet");
+    private ClusterVerdict verdict = new ClusterVerdict(ClusterVerdict.Level.PROBLEM, "Not known yet", "");
     private Instant since;
     private Optional<Instant> unknownSince = Optional.empty();
 

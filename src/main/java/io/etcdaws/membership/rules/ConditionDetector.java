@@ -25,6 +25,7 @@ import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.ManualPage;
+import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.InstanceSighting;
@@ -127,7 +128,9 @@ public final class ConditionDetector {
         FoundClusters found = observation.clusters();
         found.withQuorum().ifPresent(view -> {
             view.members().forEach(member -> checkForeignMember(member, view));
-            UnusablePeerUrl.in(view, observation).forEach(it -> conditions.add(it.condition(policy)));
+            UnusablePeerUrl.in(view, observation)
+                    .forEach(it -> conditions.add(
+                            it.condition(policy).about(it.instance().id())));
             conditions.addAll(LearnerRules.findUnreached(view, observation));
             checkVersionSkew(view);
             checkNoSpace(view);
@@ -204,7 +207,7 @@ public final class ConditionDetector {
             add(
                     Kind.SEVERAL_CLUSTERS,
                     "group " + group.name() + " has members of more than one cluster: " + withInstances(clusters),
-                    FoundClusters.FIX_FOR_SEVERAL);
+                    Fix.of(FoundClusters.FIX_FOR_SEVERAL));
         }
     }
 
@@ -228,7 +231,7 @@ public final class ConditionDetector {
                         + (others.isEmpty()
                                 ? "too few of its initial members are still in the group"
                                 : "the other nodes are in cluster " + ids(others)),
-                FormClusterRules.WAY_OUT_OF_FORMING);
+                Fix.of(FormClusterRules.WAY_OUT_OF_FORMING));
     }
 
     private void checkMovedVoters(ClusterView view) {
@@ -258,10 +261,13 @@ public final class ConditionDetector {
         Optional<InstanceSighting> sighting = observation.sightingOf(member);
         if (sighting.filter(known -> DeadMemberRemovalRules.isForeign(member, known))
                 .isPresent()) {
-            add(
-                    Kind.FOREIGN_MEMBER,
-                    member + " belongs to no instance",
-                    Fix.of("if it should not be in the cluster, remove it", ExternalCommand.removeMember(member.id())));
+            conditions.add(new Condition(
+                            Kind.FOREIGN_MEMBER,
+                            member + " belongs to no instance",
+                            Fix.of(
+                                    "if it should not be in the cluster, remove it",
+                                    ExternalCommand.removeMember(member.id())))
+                    .about(member));
             return;
         }
         Optional<InstanceId> instance =
@@ -270,15 +276,16 @@ public final class ConditionDetector {
                 && observation.instanceOf(member).isEmpty()
                 && view.stateOf(member) instanceof Serving;
         if (outside) {
-            add(
-                    Kind.OUTSIDE_GROUP,
-                    member + " serves, but its instance " + instance.get() + " is not in group " + group.name(),
-                    Fix.of(
-                                    "nothing, if it is in the warm pool. Otherwise attach it",
-                                    ExternalCommand.attachInstance(group.name(), instance.get()))
-                            .then(
-                                    "if it should leave the cluster, remove it instead",
-                                    ExternalCommand.removeMember(member.id())));
+            conditions.add(new Condition(
+                            Kind.OUTSIDE_GROUP,
+                            member + " serves, but its instance " + instance.get() + " is not in group " + group.name(),
+                            Fix.of(
+                                            "nothing, if it is in the warm pool. Otherwise attach it",
+                                            ExternalCommand.attachInstance(group.name(), instance.get()))
+                                    .then(
+                                            "if it should leave the cluster, remove it instead",
+                                            ExternalCommand.removeMember(member.id())))
+                    .about(member));
         }
     }
 
@@ -325,8 +332,8 @@ public final class ConditionDetector {
                             + versions.entrySet().stream()
                                     .map(one -> one.getKey() + " (" + one.getValue() + ")")
                                     .collect(Collectors.joining(", ")),
-                    "upgrade all members to the same version, one minor version at a time:"
-                            + " https://etcd.io/docs/latest/upgrades/upgrading-etcd/");
+                    Fix.of("upgrade all members to the same version, one minor version at a time:"
+                            + " https://etcd.io/docs/latest/upgrades/upgrading-etcd/"));
         }
     }
 
@@ -395,11 +402,10 @@ public final class ConditionDetector {
                 .filter(tag -> tag.isReadable() && !tag.names(view.id()))
                 .ifPresent(tag -> {
                     String finding = ObservationText.tagDiffers(tag, view.id());
-                    UnfinishedRestore.in(observation)
-                            .ifPresentOrElse(
-                                    restore -> conditions.add(new Condition(
-                                            Kind.TAG_DIFFERS, restore.problem().after(finding + ", and "))),
-                                    () -> add(Kind.TAG_DIFFERS, finding, ObservationText.toChangeTag(tag, view.id())));
+                    Problem problem = UnfinishedRestore.in(observation)
+                            .map(it -> it.problem().after(finding + ", and "))
+                            .orElse(new Problem(finding, Fix.of(ObservationText.toChangeTag(tag, view.id()))));
+                    conditions.add(new Condition(Kind.TAG_DIFFERS, problem));
                 });
     }
 
@@ -416,12 +422,8 @@ public final class ConditionDetector {
                     Kind.TAG_REFUSED,
                     "AWS refuses to tag group " + group.name() + " with its cluster: "
                             + refusal.get().why(),
-                    "correct this, or set the group's tag (group.cluster-tag) yourself");
+                    Fix.of("correct this, or set the group's tag (group.cluster-tag) yourself"));
         }
-    }
-
-    private void add(Kind kind, String message, String fix) {
-        add(kind, message, Fix.of(fix));
     }
 
     private void add(Kind kind, String message, Fix fix) {

@@ -30,7 +30,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The rules of periodic mode for a node with a healthy member, from {@code tag-group} on in docs/rules.md. One node makes a change, see {@link ChangeTurnRules}. */
-record PeriodicModeRules(
+public record PeriodicModeRules(
         Member own, ClusterView view, Observation observation, DecisionPolicy policy, Periodic periodic) {
     /** Returns the rules for this node, or empty unless periodic mode has settled and this node's member is healthy. */
     static Optional<PeriodicModeRules> of(
@@ -130,7 +130,8 @@ record PeriodicModeRules(
             switch (verdict.kind()) {
                 case WAIT_FOR_TIME -> time.add(verdict.text());
                 case WAIT_FOR_VOTERS -> others.add(verdict.text());
-                case STAYS, REMOVE -> nextStepOf(member).ifPresent(step -> others.add(member + " to " + step));
+                case STAYS, REMOVE ->
+                    nextStepOf(member, view, observation, policy).ifPresent(step -> others.add(member + " to " + step));
             }
         }
         observation
@@ -144,7 +145,9 @@ record PeriodicModeRules(
         return Optional.of(others.isEmpty() ? Wait.forTime(waitingFor, reason) : Wait.forOthers(waitingFor, reason));
     }
 
-    private Optional<String> nextStepOf(Member member) {
+    /** Returns what a member has yet to do before it is a healthy voter. */
+    public static Optional<String> nextStepOf(
+            Member member, ClusterView view, Observation observation, DecisionPolicy policy) {
         if (!member.started()) {
             return Optional.of("start");
         }
@@ -167,7 +170,9 @@ record PeriodicModeRules(
                     "run for " + ObservationText.duration(policy.membership().stableAfter())
                             + " without a failure, because the quorum would depend on its vote" + unread);
         }
-        return learners().ours().contains(member) ? Optional.of("become a voter") : Optional.empty();
+        return new LearnerRules(view, observation).ours().contains(member)
+                ? Optional.of("become a voter")
+                : Optional.empty();
     }
 
     Decision keepMembers() {

@@ -27,6 +27,7 @@ public final class EtcdAwsCommand {
     public static final ShellCommand SETUP_WITHOUT_TLS = own("setup --no-tls");
     public static final ShellCommand TAKE_OVER = own("setup --take-over");
     public static final ShellCommand SETUP_WITH_OLD_ETCD = own("setup --again --etcd OLD");
+    public static final ShellCommand COMPACT_HOURLY = own("setup --again --etcd-set ETCD_AUTO_COMPACTION_RETENTION=1h");
     public static final ShellCommand IAM_POLICY = own("iam-policy");
 
     public static final ShellCommand SAVE_SNAPSHOT = own("snapshot save");

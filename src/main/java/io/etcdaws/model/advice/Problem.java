@@ -1,6 +1,8 @@
 package io.etcdaws.model.advice;
 
+import java.util.List;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 
 /** What is wrong, and how to fix it. The printed text may end with a command, so nothing may be appended to it. */
 public record Problem(ProblemText wording, Fix fix) {
@@ -10,6 +12,10 @@ public record Problem(ProblemText wording, Fix fix) {
     public interface Source {
         Problem problem();
     }
+
+    /** The fix is there twice: as text for people, and as steps for programs. Only a diagnosis knows the kind and the subject. */
+    public record Shown(
+            @Nullable String kind, @Nullable String subject, String text, String fix, List<Fix.Shown> advice) {}
 
     public Problem(String text, Fix fix) {
         this(ProblemText.of(text), fix);
@@ -31,6 +37,10 @@ public record Problem(ProblemText wording, Fix fix) {
 
     public String text() {
         return wording.toString();
+    }
+
+    public Shown shown(@Nullable String kind, @Nullable String subject) {
+        return new Shown(kind, subject, text(), fix.toString(), fix.shown());
     }
 
     /** Changes the text, and each step of the fix. */

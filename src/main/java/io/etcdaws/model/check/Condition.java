@@ -2,9 +2,19 @@ package io.etcdaws.model.check;
 
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
+import java.util.Optional;
 
-/** Something that needs an operator's attention, and how to fix it. etcd-aws only reports it. */
-public record Condition(Kind kind, Problem problem) {
+/**
+ * A problem that a round or a job has found, and how to fix it. etcd-aws only reports it.
+ *
+ * @param subject the instance or member; empty if it is this node or the group
+ */
+public record Condition(Kind kind, Optional<String> subject, Problem problem) {
+
+    public Condition(Kind kind, Problem problem) {
+        this(kind, Optional.empty(), problem);
+    }
+
     public Condition(Kind kind, String message, Fix fix) {
         this(kind, new Problem(message, fix));
     }
@@ -12,6 +22,10 @@ public record Condition(Kind kind, Problem problem) {
     /** For a fix that has no command. */
     public Condition(Kind kind, String message, String fix) {
         this(kind, message, Fix.of(fix));
+    }
+
+    public Condition about(Object other) {
+        return new Condition(kind, Optional.of(other.toString()), problem);
     }
 
     public String message() {
@@ -27,87 +41,138 @@ public record Condition(Kind kind, Problem problem) {
         return problem.toString();
     }
 
+    /** Who knows whether a problem of some kind exists. */
+    public enum Source {
+        /** A command finds it anew, because the operator may just have fixed it. */
+        ANY_PROCESS,
+        /** It needs a job or earlier rounds, so a command asks periodic mode. */
+        PERIODIC_MODE,
+        /** Only the diagnosis finds it, so it is no condition, and has no metric. */
+        DIAGNOSIS
+    }
+
+    /** The order in which an operator should attend to problems. */
+    public enum Rank {
+        /** It can make any other check fail. */
+        CAUSE,
+        FAULT,
+        /** It has no fix of its own. */
+        SYMPTOM,
+        /** Another finding explains it. */
+        CONSEQUENCE,
+        WARNING
+    }
+
+    /** The kinds of all findings. Their names are stable, and docs/alerts.md explains each of them. */
     public enum Kind {
-        /** A cluster without quorum. */
-        NO_QUORUM(HealthCheckName.CLUSTER),
-        /** etcd on this node runs but does not answer. */
-        ETCD_HANGS(HealthCheckName.CLUSTER),
-        /** etcd on this node exits with an error, and its data is not known to be bad. */
-        ETCD_EXITS(HealthCheckName.CLUSTER),
-        /** A setting of etcd on this node can cost writes, the quorum or the join. */
-        HARMFUL_SETTING(HealthCheckName.SETTINGS),
-        /** The data on this node is damaged, or differs from that of the majority. */
-        BAD_DATA(HealthCheckName.DATA),
-        /** A member that belongs to no instance. */
-        FOREIGN_MEMBER(HealthCheckName.GROUP),
-        /** A member that serves on an instance outside the group. */
-        OUTSIDE_GROUP(HealthCheckName.GROUP),
-        /** Members of more than one cluster in the group. */
-        SEVERAL_CLUSTERS(HealthCheckName.CLUSTER),
-        /** etcd on this node has, or would form, another cluster than the group's. */
-        SECOND_CLUSTER(HealthCheckName.DATA),
-        /** An operator has paused the group. */
-        PAUSED(HealthCheckName.GROUP),
-        /** Versions of etcd that are not supported in one cluster. */
-        VERSION_SKEW(HealthCheckName.VERSIONS),
-        /** etcd refuses writes, because its database is full. */
-        NO_SPACE(HealthCheckName.DATABASE),
-        /** etcd refuses writes, because the data of a member differs. */
-        CORRUPT(HealthCheckName.DATABASE),
-        /** This node's disk has no room for a defragmentation. */
-        DISK_NEARLY_FULL(HealthCheckName.DISK),
-        /** The members have different data. */
-        DATA_DIFFERS(HealthCheckName.SAME_DATA),
-        /** Fewer than two availability zones. */
-        FEW_ZONES(HealthCheckName.GROUP),
-        /** The loss of one availability zone would cost the quorum. */
-        ZONE_HOLDS_QUORUM(HealthCheckName.GROUP),
-        /** An even number of voters in a complete group. */
-        EVEN_VOTERS(HealthCheckName.GROUP),
-        /** No quorum, because instances have new addresses. */
-        MOVED_WITHOUT_QUORUM(HealthCheckName.CLUSTER),
-        /** No other instance can reach a voter at its peer URLs. */
-        UNUSABLE_PEER_URL(HealthCheckName.CLUSTER),
-        /** A new member serves, but no other machine has reached its peer port. */
-        UNREACHED_MEMBER(HealthCheckName.CLUSTER),
-        /** etcd on this node waits for a cluster that can no longer form. */
-        VOID_BOOTSTRAP(HealthCheckName.CLUSTER),
-        /** The group's tag names another cluster than the one that serves, or cannot be read. */
-        TAG_DIFFERS(HealthCheckName.TAG),
-        /** AWS does not allow the tag to be written. */
-        TAG_REFUSED(HealthCheckName.TAG),
-        /** A certificate or its authority expires soon. */
-        CERTIFICATE_EXPIRES(HealthCheckName.CERTIFICATES),
-        /** No snapshots are saved, because no location is configured. */
-        NO_BACKUPS(HealthCheckName.SNAPSHOTS),
-        /** The last good snapshot is too old. */
-        BACKUPS_FAILING(HealthCheckName.SNAPSHOTS),
-        /** The latest changes have not reached the store for too long, or this node keeps failing to record them. */
-        RECORDING_BEHIND(HealthCheckName.CHANGES),
-        /** The latest changes cannot be restored, because no snapshot follows a gap. */
-        RECORDING_GAP(HealthCheckName.CHANGES),
-        /** A snapshot could not be restored. */
-        DRILL_FAILED(HealthCheckName.RESTORE_DRILL),
-        /** A drill is due, and this node cannot complete it. */
-        DRILL_SKIPPED(HealthCheckName.RESTORE_DRILL),
-        /** The cluster is lost, and an automatic recovery is announced or running. */
-        RECOVERY_BEGINS(HealthCheckName.RECOVERY),
-        /** The cluster is down, and something keeps the automatic recovery from restoring it. */
-        RECOVERY_WAITS(HealthCheckName.RECOVERY),
-        /** The last work of a background job has failed. */
-        JOB_FAILED(HealthCheckName.JOBS),
-        /** The work of a background job has passed its deadline. */
-        JOB_STALLED(HealthCheckName.JOBS);
+        NO_QUORUM(HealthCheckName.CLUSTER, Source.ANY_PROCESS, Rank.FAULT),
+        ETCD_HANGS(HealthCheckName.CLUSTER, Source.ANY_PROCESS, Rank.FAULT),
+        ETCD_EXITS(HealthCheckName.CLUSTER, Source.ANY_PROCESS, Rank.FAULT),
+        HARMFUL_SETTING(HealthCheckName.SETTINGS, Source.ANY_PROCESS, Rank.FAULT),
+        BAD_DATA(HealthCheckName.DATA, Source.PERIODIC_MODE, Rank.CAUSE),
+        FOREIGN_MEMBER(HealthCheckName.GROUP, Source.ANY_PROCESS, Rank.FAULT),
+        OUTSIDE_GROUP(HealthCheckName.GROUP, Source.ANY_PROCESS, Rank.FAULT),
+        SEVERAL_CLUSTERS(HealthCheckName.CLUSTER, Source.ANY_PROCESS, Rank.CAUSE),
+        SECOND_CLUSTER(HealthCheckName.DATA, Source.ANY_PROCESS, Rank.CAUSE),
+        PAUSED(HealthCheckName.GROUP, Source.ANY_PROCESS, Rank.FAULT),
+        VERSION_SKEW(HealthCheckName.VERSIONS, Source.ANY_PROCESS, Rank.FAULT),
+        NO_SPACE(HealthCheckName.DATABASE, Source.ANY_PROCESS, Rank.CAUSE),
+        CORRUPT(HealthCheckName.DATABASE, Source.ANY_PROCESS, Rank.CAUSE),
+        DISK_NEARLY_FULL(HealthCheckName.DISK, Source.PERIODIC_MODE, Rank.FAULT),
+        DATA_DIFFERS(HealthCheckName.SAME_DATA, Source.PERIODIC_MODE, Rank.CAUSE),
+        FEW_ZONES(HealthCheckName.GROUP, Source.ANY_PROCESS, Rank.FAULT),
+        ZONE_HOLDS_QUORUM(HealthCheckName.GROUP, Source.ANY_PROCESS, Rank.FAULT),
+        EVEN_VOTERS(HealthCheckName.GROUP, Source.ANY_PROCESS, Rank.FAULT),
+        MOVED_WITHOUT_QUORUM(HealthCheckName.CLUSTER, Source.ANY_PROCESS, Rank.CAUSE),
+        UNUSABLE_PEER_URL(HealthCheckName.CLUSTER, Source.ANY_PROCESS, Rank.CAUSE),
+        UNREACHED_MEMBER(HealthCheckName.CLUSTER, Source.PERIODIC_MODE, Rank.CAUSE),
+        VOID_BOOTSTRAP(HealthCheckName.CLUSTER, Source.ANY_PROCESS, Rank.FAULT),
+        TAG_DIFFERS(HealthCheckName.TAG, Source.ANY_PROCESS, Rank.FAULT),
+        TAG_REFUSED(HealthCheckName.TAG, Source.PERIODIC_MODE, Rank.FAULT),
+        CERTIFICATE_EXPIRES(HealthCheckName.CERTIFICATES, Source.ANY_PROCESS, Rank.FAULT),
+        NO_BACKUPS(HealthCheckName.SNAPSHOTS, Source.ANY_PROCESS, Rank.FAULT),
+        BACKUPS_FAILING(HealthCheckName.SNAPSHOTS, Source.ANY_PROCESS, Rank.FAULT),
+        RECORDING_BEHIND(HealthCheckName.CHANGES, Source.ANY_PROCESS, Rank.FAULT),
+        RECORDING_GAP(HealthCheckName.CHANGES, Source.ANY_PROCESS, Rank.FAULT),
+        DRILL_FAILED(HealthCheckName.RESTORE_DRILL, Source.ANY_PROCESS, Rank.FAULT),
+        DRILL_SKIPPED(HealthCheckName.RESTORE_DRILL, Source.PERIODIC_MODE, Rank.FAULT),
+        RECOVERY_BEGINS(HealthCheckName.RECOVERY, Source.PERIODIC_MODE, Rank.CAUSE),
+        RECOVERY_WAITS(HealthCheckName.RECOVERY, Source.PERIODIC_MODE, Rank.CAUSE),
+        JOB_FAILED(HealthCheckName.JOBS, Source.PERIODIC_MODE, Rank.FAULT),
+        JOB_STALLED(HealthCheckName.JOBS, Source.PERIODIC_MODE, Rank.FAULT),
+        ETCD_FAILS(HealthCheckName.NODES, Source.DIAGNOSIS, Rank.CAUSE),
+        ETCD_STOPPED(HealthCheckName.NODES, Source.DIAGNOSIS, Rank.FAULT),
+        NOT_STARTED(HealthCheckName.NODES, Source.DIAGNOSIS, Rank.FAULT),
+        NOT_JOINED(HealthCheckName.NODES, Source.DIAGNOSIS, Rank.FAULT),
+        DATA_UNSEEN(HealthCheckName.NODES, Source.DIAGNOSIS, Rank.FAULT),
+        RULE_WAITS(HealthCheckName.NODES, Source.DIAGNOSIS, Rank.FAULT),
+        RULE_REFUSES(HealthCheckName.NODES, Source.DIAGNOSIS, Rank.FAULT),
+        AWAITS_QUORUM(HealthCheckName.NODES, Source.DIAGNOSIS, Rank.SYMPTOM),
+        NO_ANSWER(HealthCheckName.NODES, Source.DIAGNOSIS, Rank.FAULT),
+        CUT_OFF(HealthCheckName.NODES, Source.DIAGNOSIS, Rank.FAULT),
+        NO_CONNECTION(HealthCheckName.NODES, Source.DIAGNOSIS, Rank.FAULT),
+        STALE_MEMBER(HealthCheckName.NODES, Source.DIAGNOSIS, Rank.FAULT),
+        LEARNER_WAITS(HealthCheckName.CLUSTER, Source.DIAGNOSIS, Rank.FAULT),
+        ROOT_VOLUME_HELD(HealthCheckName.CLUSTER, Source.DIAGNOSIS, Rank.FAULT),
+        RESTORE_UNFINISHED(HealthCheckName.CLUSTER, Source.DIAGNOSIS, Rank.CAUSE),
+        NO_CLUSTER(HealthCheckName.CLUSTER, Source.DIAGNOSIS, Rank.FAULT),
+        CLUSTER_DOWN(HealthCheckName.CLUSTER, Source.DIAGNOSIS, Rank.FAULT),
+        CLUSTER_LOST(HealthCheckName.CLUSTER, Source.DIAGNOSIS, Rank.FAULT),
+        CLUSTER_UNSEEN(HealthCheckName.CLUSTER, Source.DIAGNOSIS, Rank.FAULT),
+        CLUSTER_UNKNOWN(HealthCheckName.CLUSTER, Source.DIAGNOSIS, Rank.SYMPTOM),
+        NO_WRITES(HealthCheckName.CLUSTER, Source.DIAGNOSIS, Rank.SYMPTOM),
+        VOTERS_MISSING(HealthCheckName.CLUSTER, Source.DIAGNOSIS, Rank.FAULT),
+        SINGLE_VOTER(HealthCheckName.CLUSTER, Source.DIAGNOSIS, Rank.WARNING),
+        WRONG_CAPACITY(HealthCheckName.GROUP, Source.DIAGNOSIS, Rank.FAULT),
+        STANDBY(HealthCheckName.GROUP, Source.DIAGNOSIS, Rank.WARNING),
+        HOOK_MISSING(HealthCheckName.GROUP, Source.DIAGNOSIS, Rank.FAULT),
+        GROUP_CHANGING(HealthCheckName.GROUP, Source.DIAGNOSIS, Rank.SYMPTOM),
+        AWS_DENIED(HealthCheckName.PERMISSIONS, Source.DIAGNOSIS, Rank.FAULT),
+        TAG_MISSING(HealthCheckName.TAG, Source.DIAGNOSIS, Rank.FAULT),
+        WRONG_ETCD(HealthCheckName.VERSIONS, Source.DIAGNOSIS, Rank.FAULT),
+        QUOTAS_DIFFER(HealthCheckName.SETTINGS, Source.DIAGNOSIS, Rank.WARNING),
+        CLOCK_OFF(HealthCheckName.CLOCK, Source.DIAGNOSIS, Rank.FAULT),
+        DISK_SLOW(HealthCheckName.DISK, Source.DIAGNOSIS, Rank.FAULT),
+        NO_DATA(HealthCheckName.DATA, Source.DIAGNOSIS, Rank.SYMPTOM),
+        WRONG_DATA(HealthCheckName.DATA, Source.DIAGNOSIS, Rank.FAULT),
+        DATABASE_NEARLY_FULL(HealthCheckName.DATABASE, Source.DIAGNOSIS, Rank.FAULT),
+        NO_COMPACTION(HealthCheckName.DATABASE, Source.DIAGNOSIS, Rank.WARNING),
+        NO_SNAPSHOT(HealthCheckName.SNAPSHOTS, Source.DIAGNOSIS, Rank.FAULT),
+        BACKUP_CONFLICT(HealthCheckName.SNAPSHOTS, Source.DIAGNOSIS, Rank.FAULT),
+        DRILL_OVERDUE(HealthCheckName.RESTORE_DRILL, Source.DIAGNOSIS, Rank.FAULT),
+        NO_VERSIONING(HealthCheckName.BUCKET, Source.DIAGNOSIS, Rank.WARNING),
+        V2_KEYS(HealthCheckName.V2_KEYS, Source.DIAGNOSIS, Rank.WARNING),
+        PERIODIC_MODE_DOWN(HealthCheckName.PERIODIC_MODE, Source.DIAGNOSIS, Rank.FAULT),
+        ROUND_FAILED(HealthCheckName.PERIODIC_MODE, Source.DIAGNOSIS, Rank.FAULT),
+        CONFIGURATION_INVALID(HealthCheckName.PERIODIC_MODE, Source.DIAGNOSIS, Rank.FAULT),
+        TERMINATING(HealthCheckName.PERIODIC_MODE, Source.DIAGNOSIS, Rank.FAULT),
+        UPGRADE_BLOCKED(HealthCheckName.UPGRADE, Source.DIAGNOSIS, Rank.FAULT),
+        PROXY_FAULT(HealthCheckName.PROXY, Source.DIAGNOSIS, Rank.FAULT),
+        CHECK_FAILED(HealthCheckName.NODE, Source.DIAGNOSIS, Rank.FAULT),
+        CHECK_SKIPPED(HealthCheckName.NODE, Source.DIAGNOSIS, Rank.SYMPTOM);
 
         private final HealthCheckName check;
+        private final Source source;
+        private final Rank rank;
 
-        Kind(HealthCheckName check) {
+        Kind(HealthCheckName check, Source source, Rank rank) {
             this.check = check;
+            this.rank = rank;
+            this.source = source;
         }
 
-        /** The line of {@code doctor} that shows it. For what it cannot see itself, {@code doctor} asks periodic mode. */
+        /** The line of {@code doctor} that shows it, unless a check names another one. */
         public HealthCheckName check() {
             return check;
+        }
+
+        /** The usual one. A check may know better. */
+        public Rank rank() {
+            return rank;
+        }
+
+        public Source source() {
+            return source;
         }
     }
 }

@@ -184,7 +184,7 @@ final class PeriodicAssembly implements JobRegistry.Reports {
                 conditions,
                 this);
         jobs.configure(context, parts);
-        status.checkWith((seen, recording) -> {
+        status.checkWith(settings.policy(), (seen, recording) -> {
             HealthCollector collector = new HealthCollector(
                     HealthCollector.Purpose.PAGE,
                     settings,
@@ -194,7 +194,8 @@ final class PeriodicAssembly implements JobRegistry.Reports {
                     (snapshots, newest) -> recording);
             return Threads.start(
                             "page-checks",
-                            () -> HealthChecks.of(collector.collect(seen, PeriodicModeState.running(Optional.empty()))))
+                            () -> HealthChecks.find(
+                                    collector.collect(seen, PeriodicModeState.running(Optional.empty()))))
                     .result();
         });
         return new ActorAssembly(

@@ -32,6 +32,7 @@ import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.cli.CommandReport;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -79,13 +80,14 @@ class HealthChecksTest {
     }
 
     private List<String> fixes(Scene scene) {
-        return checks(scene).stream()
-                .flatMap(it -> it.problem().map(problem -> problem.fix().toString()).stream())
-                .toList();
+        return checks(scene).stream().map(it -> it.problem().fix().toString()).toList();
     }
 
-    private List<HealthCheckResult> checks(Scene scene) {
-        return HealthChecks.of(input(scene));
+    /** In the order of {@code doctor}. */
+    private List<Finding> checks(Scene scene) {
+        return Diagnosis.of(input(scene)).findings().stream()
+                .sorted(Comparator.comparing(Finding::check))
+                .toList();
     }
 
     private HealthCheckInput input(Scene scene) {
@@ -98,7 +100,7 @@ class HealthChecksTest {
                         OptionalDouble.of(diskFree),
                         slowWrites < 0 ? OptionalDouble.empty() : OptionalDouble.of(slowWrites)),
                 new HealthChecks.Metrics(
-                        quota > 0 ? OptionalLong.of(quota) : OptionalLong.empty(), quota < 0, connections),
+                        quota > 0 ? OptionalLong.of(quota) : OptionalLong.empty(), quota < 0, connections, 0),
                 new HealthChecks.Stored(
                         BackupStatus.after(
                                 NOW,
@@ -114,17 +116,18 @@ class HealthChecksTest {
                         Optional.empty(),
                         recording,
                         Optional.empty(),
+                        Set.of(),
                         problem),
                 PeriodicModeState.running(open));
         return new HealthCheckInput(scene.observation(), scene.policy(), facts);
     }
 
-    /** The failing checks, each with the first words of its fix. */
+    /** The failing checks, each with the first words of its fix, or with the cause that it refers to. */
     private List<String> failing(Scene scene) {
         return checks(scene).stream()
-                .filter(check -> !check.holds())
-                .map(check -> check.name() + ": "
-                        + firstWords(check.problem().orElseThrow().fix().toString()))
+                .filter(Finding::fails)
+                .map(check ->
+                        check.check() + ": " + firstWords(check.problem().fix().toString()))
                 .toList();
     }
 
@@ -133,23 +136,19 @@ class HealthChecksTest {
     }
 
     private static String firstWords(String fix) {
-        return Stream.of(fix.split("\\s+")).limit(4).collect(Collectors.joining(" "));
+        return fix.startsWith("follow the fix for ")
+                ? fix.replaceFirst("follow the fix for (the check )?", "see ")
+                : Stream.of(fix.split("\\s+")).limit(4).collect(Collectors.joining(" "));
     }
 
     @ParameterizedTest
     @EnumSource(Condition.Kind.class)
-    void eachKindOfConditionReachesDoctor(Condition.Kind kind) {
-        HealthCheckInput healthy = input(scene());
-        HealthCheckInput input = new HealthCheckInput(
-                healthy.seen(),
-                healthy.policy(),
-                healthy.facts(),
-                List.of(new Condition(kind, "it is wrong", "mend it")),
-                healthy.doctor(),
-                healthy.routing(),
-                false);
+    void eachKindReachesDoctorInPlaceOfWhatHasPassed(Condition.Kind kind) {
+        FindingCollector found = FindingCollector.in(Optional.empty());
+        found.pass(kind.check(), "it is right");
+        found.add(kind, new Problem("it is wrong", Fix.of("mend it")), Condition.Rank.FAULT);
 
-        CommandReport report = DoctorCommand.report(ClusterVerdict.of(input.seen()), HealthChecks.of(input));
+        CommandReport report = DoctorCommand.report(found.diagnose(ClusterVerdict.of(3, 3, 3, false), List.of()));
 
         assertEquals(
                 List.of("FAIL  " + kind.check() + ": it is wrong. To fix: mend it"),
@@ -164,12 +163,12 @@ class HealthChecksTest {
     void aCauseComesBeforeItsConsequencesAndBeforeOtherFaults() {
         clockOff = Duration.ofMinutes(1);
         quota = 16_000_000;
-        List<Problem> full = ProblemCauseRules.causeFirst(checks(scene().peer("b", "serving version 3.6.7 no-space")));
+        List<Problem> full = Diagnoses.problems(input(scene().peer("b", "serving version 3.6.7 no-space")));
         assertEquals(EtcdAwsCommand.USAGE, full.get(0).fix().commands().get(0));
         assertEquals(1, full.stream().filter(it -> it.text().contains("quota")).count());
 
         expiry = NOW.minusSeconds(1);
-        List<Problem> expired = ProblemCauseRules.causeFirst(checks(scene().peers("a silent, b silent, c silent")));
+        List<Problem> expired = Diagnoses.problems(input(scene().peers("a silent, b silent, c silent")));
         assertEquals(
                 List.of(EtcdAwsCommand.RENEW_CERTIFICATES), expired.get(0).fix().commands());
     }
@@ -199,9 +198,9 @@ class HealthChecksTest {
         Scene lost = Scene.running("a").data("member 1 of c1").nodes("a silent", "b silent", "c silent");
         Problem begins = new Problem("the automatic recovery begins on this node at noon", Fix.of("pause"));
         open = Optional.of(List.of(new Condition(Condition.Kind.RECOVERY_BEGINS, begins)));
-        assertEquals(begins, ProblemCauseRules.causeFirst(checks(lost)).get(0));
+        assertEquals(begins, Diagnoses.problems(input(lost)).get(0));
         assertEquals(
-                Set.of("nodes: wait for the automatic", "cluster: wait for the automatic"),
+                Set.of("nodes: see 'recovery'", "cluster: see 'recovery'"),
                 failing(lost).stream()
                         .filter(it -> it.matches("(nodes|cluster):.*"))
                         .collect(Collectors.toSet()));
@@ -232,10 +231,7 @@ class HealthChecksTest {
         List<String> failing =
                 failing(Scene.running("a").data("member 1 of c1").nodes("a silent", "b silent", "c silent"));
         assertEquals(
-                Set.of(
-                        "nodes: first renew the expired",
-                        "cluster: first renew the expired",
-                        "certificates: renew it, as root"),
+                Set.of("nodes: see 'certificates'", "cluster: see 'certificates'", "certificates: renew it, as root"),
                 failing.stream()
                         .filter(it -> it.matches("(nodes|cluster|certificates):.*"))
                         .collect(Collectors.toSet()));
@@ -246,14 +242,14 @@ class HealthChecksTest {
     @Test
     void theAuthorityWarnsHalfAYearAheadAndHasItsOwnRunbooks() {
         expiry = NOW.plus(Duration.ofDays(180));
-        assertEquals(List.of(), ProblemCauseRules.causeFirst(checks(scene())));
+        assertEquals(List.of(), Diagnoses.problems(input(scene())));
 
         certificate = "/etc/etcd-aws/pki/ca.pem";
-        assertTrue(checks(scene()).stream().allMatch(HealthCheckResult::holds));
-        assertTrue(ProblemCauseRules.causeFirst(checks(scene())).get(0).text().contains("expires on " + expiry));
+        assertTrue(checks(scene()).stream().noneMatch(Finding::fails));
+        assertTrue(Diagnoses.problems(input(scene())).get(0).text().contains("expires on " + expiry));
 
         expiry = NOW.plus(Duration.ofDays(185));
-        assertEquals(List.of(), ProblemCauseRules.causeFirst(checks(scene())));
+        assertEquals(List.of(), Diagnoses.problems(input(scene())));
         expiry = NOW.plus(Duration.ofDays(20));
         assertFails(scene(), "certificates: follow \"Rotate certificates\" in");
         expiry = NOW.minusSeconds(1);
@@ -264,17 +260,14 @@ class HealthChecksTest {
     void onlyChecksThatAllHoldMakeTheVerdictOk() {
         ClusterVerdict ofMembers = ClusterVerdict.of(scene().observation());
         assertEquals(ClusterVerdict.Level.UNCHECKED, ofMembers.level());
-        assertEquals(ClusterVerdict.Level.OK, ofMembers.after(checks(scene())).level());
         assertEquals(
-                ClusterVerdict.Level.WARNING,
-                ofMembers
-                        .after(List.of(HealthCheckResult.warning(
-                                HealthCheckName.BUCKET, "no versions", Fix.of("enable them"))))
-                        .level());
+                ClusterVerdict.Level.OK, Diagnosis.of(input(scene())).verdict().level());
+        assertEquals(ClusterVerdict.Level.WARNING, ofMembers.after(false, true).level());
         open = Optional.of(List.of(new Condition(Condition.Kind.DATA_DIFFERS, "it differs", "rebuild it")));
         assertFails(scene(), "same data: rebuild it");
         assertEquals(
-                ClusterVerdict.Level.PROBLEM, ofMembers.after(checks(scene())).level());
+                ClusterVerdict.Level.PROBLEM,
+                Diagnosis.of(input(scene())).verdict().level());
     }
 
     @Test
@@ -312,7 +305,9 @@ class HealthChecksTest {
         String fixes = fixes(scene).toString();
 
         assertEquals("Unknown", ClusterVerdict.of(scene.observation()).state());
-        assertTrue(fixes.contains("correct the other problems first"), fixes);
+        assertTrue(
+                fixes.contains("etcd.client-scheme") && !fixes.contains("form a cluster") && !fixes.contains("restore"),
+                fixes);
     }
 
     @ParameterizedTest
@@ -365,9 +360,7 @@ class HealthChecksTest {
 
         assertTrue(
                 failing.containsAll(List.of(
-                        "cluster: wait while the nodes",
-                        "snapshots: when etcd answers again,",
-                        "data: this node gets data")),
+                        "cluster: wait while the nodes", "snapshots: when etcd answers again,", "data: see 'cluster'")),
                 failing::toString);
     }
 
@@ -390,17 +383,15 @@ class HealthChecksTest {
         "3.8.0, false"
     })
     void aReleaseWithAKnownFaultPassesWithARemark(String version, boolean remarked) {
-        HealthCheckResult check =
-                checks(Scene.running("a", "a leader version " + version).data("member 1 of c1")).stream()
-                        .filter(it -> it.name() == HealthCheckName.VERSIONS)
-                        .findFirst()
-                        .orElseThrow();
+        Diagnosis diagnosis = Diagnosis.of(
+                input(Scene.running("a", "a leader version " + version).data("member 1 of c1")));
 
-        assertEquals(Optional.empty(), check.problem());
+        assertEquals(List.of(), Diagnoses.on(HealthCheckName.VERSIONS, diagnosis));
         assertEquals(
                 remarked,
-                check.finding().contains("\"etcd versions\" in /opt/etcd-aws/docs/upgrades.md"),
-                check::toString);
+                Diagnoses.textOf(HealthCheckName.VERSIONS, diagnosis)
+                        .contains("\"etcd versions\" in /opt/etcd-aws/docs/upgrades.md"),
+                diagnosis::toString);
     }
 
     @Test
@@ -438,8 +429,8 @@ class HealthChecksTest {
                 List.of(
                         "nodes: keep the cluster, and",
                         "cluster: keep the cluster, and",
-                        "versions: correct the other problems",
-                        "database: correct the other problems"),
+                        "versions: see 'cluster'",
+                        "database: see 'cluster'"),
                 failing(scene().peers("a unreadable, b unreadable, c unreadable")).stream()
                         .distinct()
                         .toList());
@@ -451,7 +442,7 @@ class HealthChecksTest {
         Stream.of("a", "b", "c").forEach(node -> scene.peer(node, "not-serving"));
 
         assertEquals(
-                Set.of("nodes: follow the fix for", "cluster: let the restore finish."),
+                Set.of("nodes: see 'cluster'", "cluster: let the restore finish."),
                 failing(scene).stream()
                         .filter(it -> it.matches("(nodes|cluster):.*"))
                         .collect(Collectors.toSet()));
@@ -468,9 +459,9 @@ class HealthChecksTest {
         assertFails(scene().tag("c2"), "tag: if the data of");
         assertFails(
                 scene().peers("a version 3.6.7 no-quorum, b not-serving, c not-serving"),
-                "nodes: nothing on that node:",
-                "nodes: follow the fix for",
-                "nodes: follow the fix for",
+                "nodes: see 'cluster'",
+                "nodes: see 'cluster'",
+                "nodes: see 'cluster'",
                 "cluster: bring back i-0000000b, i-0000000c:");
     }
 
@@ -482,12 +473,12 @@ class HealthChecksTest {
         assertFails(scene().data("member 9 of c1 written-on b"), "data: move etcd's member directory");
         assertFails(
                 scene().peer("b", "serving version 3.6.7 no-space"),
-                "cluster: correct the other problems",
+                "cluster: see 'database'",
                 "database: see what fills it:");
         String corrupt = "serving version 3.6.7 no-quorum corrupt";
         assertFails(
                 scene().peer("a", corrupt).peer("b", corrupt).peer("c", corrupt),
-                "cluster: correct the other problems",
+                "cluster: see 'database'",
                 "database: nothing at first; periodic");
         quota = 120_000_000;
         assertFails(scene(), "database: see what fills it,");
@@ -498,13 +489,10 @@ class HealthChecksTest {
     void theDatabaseIsOnlyOkIfItsQuotaIsKnownOrOff(long reported, boolean isOk) {
         quota = reported;
 
-        HealthCheckResult database = checks(scene()).stream()
-                .filter(it -> it.name() == HealthCheckName.DATABASE)
-                .findFirst()
-                .orElseThrow();
+        Diagnosis diagnosis = Diagnosis.of(input(scene()));
 
-        assertEquals(isOk, database.problem().isEmpty(), database::finding);
-        assertTrue(database.holds());
+        assertEquals(isOk, diagnosis.passed().containsKey(HealthCheckName.DATABASE), diagnosis::toString);
+        assertFalse(diagnosis.verdict().fails());
     }
 
     @Test
@@ -558,9 +546,17 @@ class HealthChecksTest {
         Scene scene =
                 Scene.running("a", "a leader version " + one, "b voter version " + one, "c voter version " + other);
         Set<String> options = option.isEmpty() ? Set.of() : Set.of(option);
-        List<HealthCheckResult> checks = EtcdUpgradeChecks.to(
-                EtcdVersion.parse(to), scene.observation(), options, v2Keys, EtcdUpgradeChecks.Log.WITHOUT_V2_REQUESTS);
-        assertEquals(blockers, checks.stream().filter(check -> !check.holds()).count());
+        Diagnosis diagnosis = upgrade(
+                scene,
+                new HealthCheckInput.Upgrade(
+                        EtcdVersion.parse(to), options, v2Keys, EtcdUpgradeChecks.Log.WITHOUT_V2_REQUESTS));
+
+        assertEquals(blockers, Diagnoses.on(HealthCheckName.UPGRADE, diagnosis).size());
+    }
+
+    private Diagnosis upgrade(Scene scene, HealthCheckInput.Upgrade upgrade) {
+        return Diagnosis.of(input(scene)
+                .with(new HealthCheckInput.DoctorFacts(Optional.empty(), Optional.empty(), Optional.of(upgrade))));
     }
 
     @ParameterizedTest
@@ -576,11 +572,11 @@ class HealthChecksTest {
         Scene scene =
                 Scene.running("a", "a leader version " + from, "b voter version " + from, "c voter version " + from);
 
-        List<HealthCheckResult> checks =
-                EtcdUpgradeChecks.to(EtcdVersion.parse(to), scene.observation(), Set.of("data-dir"), false, log);
+        Diagnosis diagnosis =
+                upgrade(scene, new HealthCheckInput.Upgrade(EtcdVersion.parse(to), Set.of("data-dir"), false, log));
 
-        assertEquals(1, checks.size(), checks::toString);
-        assertTrue(checks.get(0).finding().contains(finding), checks::toString);
+        assertTrue(Diagnoses.on(HealthCheckName.UPGRADE, diagnosis).size() <= 1, diagnosis::toString);
+        assertTrue(Diagnoses.textOf(HealthCheckName.UPGRADE, diagnosis).contains(finding), diagnosis::toString);
     }
 
     @Test

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.etcdaws.membership.rules.Scene;
 import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.Problem;
+import io.etcdaws.model.check.HealthCheckName;
 import io.etcdaws.platform.datadir.MissingEtcdutlAdvice;
 import java.util.List;
 import java.util.Optional;
@@ -19,22 +20,29 @@ class InstalledEtcdChecksTest {
     private Optional<Problem> missingTool = Optional.empty();
 
     /** An empty version cannot be read. */
-    private List<HealthCheckResult> checks(String installed, String ownEtcd, String others) {
+    private List<Finding> checks(String installed, String ownEtcd, String others) {
         Scene scene = Scene.running("c").nodes("a leader " + others, "b voter " + others, "c " + ownEtcd);
         Optional<String> version = installed.isEmpty() ? Optional.empty() : Optional.of(installed);
-        return new InstalledEtcdChecks(
-                        scene.observation(), new HealthCheckInput.InstalledEtcd("/usr/bin/etcd", version, missingTool))
-                .all();
+        HealthCheckInput.DoctorFacts doctor = new HealthCheckInput.DoctorFacts(
+                Optional.of(new HealthCheckInput.InstalledEtcd("/usr/bin/etcd", version, missingTool)),
+                Optional.empty(),
+                Optional.empty());
+        return Diagnoses.on(
+                        HealthCheckName.VERSIONS,
+                        Diagnosis.of(Diagnoses.input(scene).with(doctor)))
+                .stream()
+                .filter(it -> it.subject().equals("i-0000000c"))
+                .toList();
     }
 
     @ParameterizedTest
     @CsvSource({"3.5.16, 3.6.18, 3.6", "3.7.5, 3.5.37, 3.5"})
     void namesBothVersionsIfThisEtcdCannotRunInTheCluster(String installed, String others, String cluster) {
-        List<HealthCheckResult> checks = checks(installed, "not-serving", "version " + others);
+        List<Finding> checks = checks(installed, "not-serving", "version " + others);
 
         assertEquals(1, checks.size());
-        assertFalse(checks.get(0).holds());
-        Problem problem = checks.get(0).problem().orElseThrow();
+        assertTrue(checks.get(0).fails());
+        Problem problem = checks.get(0).problem();
         assertEquals(
                 "/usr/bin/etcd on this node is etcd " + installed
                         + ", which cannot run in a cluster that has the version " + cluster,
@@ -55,15 +63,15 @@ class InstalledEtcdChecksTest {
 
     @Test
     void onlyWarnsWhileAnotherEtcdServesHere() {
-        HealthCheckResult check =
+        Finding check =
                 checks("3.5.16", "voter version 3.6.18", "version 3.6.18").get(0);
 
-        assertTrue(check.holds() && check.problem().isPresent(), check::toString);
+        assertFalse(check.fails(), check::toString);
     }
 
     @Test
     void aVersionThatCannotBeReadFailsUnlessEtcdServesHere() {
-        assertFalse(checks("", "not-serving", "version 3.6.18").get(0).holds());
+        assertTrue(checks("", "not-serving", "version 3.6.18").get(0).fails());
         assertEquals(List.of(), checks("", "voter version 3.6.18", "version 3.6.18"));
     }
 
@@ -71,10 +79,10 @@ class InstalledEtcdChecksTest {
     void aMissingEtcdutlIsAWarning() {
         missingTool = MissingEtcdutlAdvice.missingBeside(Optional.of("3.6.18"));
 
-        HealthCheckResult check =
+        Finding check =
                 checks("3.6.18", "voter version 3.6.18", "version 3.6.18").get(0);
 
-        assertTrue(check.holds());
-        assertEquals(missingTool, check.problem());
+        assertFalse(check.fails());
+        assertEquals(missingTool, Optional.of(check.problem()));
     }
 }

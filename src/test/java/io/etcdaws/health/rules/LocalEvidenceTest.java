@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.etcdaws.backup.rules.BackupStatus;
 import io.etcdaws.membership.rules.Scene;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.StoppedEtcdExamination;
@@ -19,9 +18,7 @@ import io.etcdaws.model.etcd.LocalEtcdEvidence.Listeners;
 import io.etcdaws.model.etcd.LocalEtcdEvidence.Unit;
 import io.etcdaws.platform.config.Defaults;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalDouble;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -36,19 +33,13 @@ class LocalEvidenceTest {
     private Optional<TrialStartResult> trial = Optional.empty();
 
     private List<Problem> problems(Scene scene) {
-        HealthChecks.Facts facts = new HealthChecks.Facts(
-                Scene.NOW,
-                new HealthChecks.AwsAccess(Optional.empty(), Optional.of(Map.of())),
-                new HealthChecks.Machine(Optional.empty(), Map.of(), OptionalDouble.of(1), OptionalDouble.of(0)),
-                new HealthChecks.Metrics(OptionalLong.of(2_000_000_000), false, Map.of()),
-                HealthChecks.Stored.unread(BackupStatus.NOT_CONFIGURED, Optional.empty()),
-                PeriodicModeState.running(Optional.empty()));
         Observation seen = scene.observation()
                 .with(evidence.build())
                 .with(Defaults.of(StoppedEtcdExamination.NONE)
                         .with("trial", trial)
                         .build());
-        return ProblemCauseRules.causeFirst(HealthChecks.of(new HealthCheckInput(seen, scene.policy(), facts)));
+        return Diagnoses.problems(
+                new HealthCheckInput(seen, scene.policy(), Diagnoses.facts().build()));
     }
 
     private static Scene member(String own) {

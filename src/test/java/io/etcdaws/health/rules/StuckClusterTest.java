@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.etcdaws.backup.rules.BackupStatus;
 import io.etcdaws.membership.rules.Scene;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.StoppedEtcdExamination;
@@ -15,10 +14,8 @@ import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.advice.ShellCommand;
 import io.etcdaws.model.check.HealthCheckName;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
-import java.util.OptionalLong;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,16 +27,14 @@ class StuckClusterTest {
     private double diskFree = 0.5;
 
     private List<Problem> problems(Observation seen, Scene scene, HealthCheckName... names) {
-        HealthChecks.Facts facts = new HealthChecks.Facts(
-                Scene.NOW,
-                new HealthChecks.AwsAccess(Optional.empty(), Optional.of(Map.of())),
-                new HealthChecks.Machine(Optional.empty(), Map.of(), OptionalDouble.of(diskFree), OptionalDouble.of(0)),
-                new HealthChecks.Metrics(OptionalLong.empty(), false, Map.of()),
-                HealthChecks.Stored.unread(BackupStatus.NOT_CONFIGURED, Optional.empty()),
-                periodic);
-        return ProblemCauseRules.causeFirst(HealthChecks.of(new HealthCheckInput(seen, scene.policy(), facts)).stream()
-                .filter(it -> Set.of(names).contains(it.name()))
-                .toList());
+        HealthChecks.Facts facts = Diagnoses.facts()
+                .with("machine.diskFree", OptionalDouble.of(diskFree))
+                .with("periodic", periodic)
+                .build();
+        return Diagnosis.of(new HealthCheckInput(seen, scene.policy(), facts)).distinct().stream()
+                .filter(it -> Set.of(names).contains(it.check()))
+                .map(Finding::problem)
+                .toList();
     }
 
     private Fix fix(Scene scene, HealthCheckName... names) {
@@ -227,7 +222,7 @@ class StuckClusterTest {
                 said.contains(
                         "cannot reach any other member: http://10.0.0.1:2380, http://10.0.0.2:2380. To fix: see why in etcd's log:"),
                 said);
-        assertFalse(said.contains("start etcd") || said.contains("the data"), said);
+        assertFalse(said.contains("start etcd") || said.contains("bad data"), said);
     }
 
     @Test
@@ -235,9 +230,10 @@ class StuckClusterTest {
         Scene scene = Scene.running("a", "a leader version 2.3.8", "b voter version 2.3.8");
 
         assertEquals(Fix.NONE, fix(scene, HealthCheckName.VERSIONS, HealthCheckName.NODES));
-        assertFalse(SameDataCheck.isPossible(scene.observation()));
-        assertTrue(SameDataCheck.isPossible(
-                Scene.running("a", "a leader", "b voter").observation()));
+        assertFalse(SameDataCheck.comparable(scene.observation()).isPresent());
+        assertTrue(SameDataCheck.comparable(
+                        Scene.running("a", "a leader", "b voter").observation())
+                .isPresent());
     }
 
     @Test

@@ -4,7 +4,6 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.etcdaws.backup.rules.BackupStatus;
 import io.etcdaws.membership.rules.Scene;
 import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.ExternalCommand;
@@ -14,10 +13,7 @@ import io.etcdaws.model.check.Condition;
 import io.etcdaws.model.etcd.MemberId;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalDouble;
-import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -28,16 +24,11 @@ class TrueCauseTest {
 
     /** Each group also has a single zone, a wrong clock and no backup. */
     private List<Problem> problems(Scene scene) {
-        HealthChecks.Facts facts = new HealthChecks.Facts(
-                Scene.NOW,
-                new HealthChecks.AwsAccess(Optional.empty(), Optional.of(Map.of())),
-                new HealthChecks.Machine(
-                        Optional.of(Duration.ofMinutes(1)), Map.of(), OptionalDouble.of(1), OptionalDouble.of(0)),
-                new HealthChecks.Metrics(OptionalLong.of(2_000_000_000), false, Map.of()),
-                HealthChecks.Stored.unread(BackupStatus.NOT_CONFIGURED, Optional.empty()),
-                periodic);
-        return ProblemCauseRules.causeFirst(
-                HealthChecks.of(new HealthCheckInput(scene.observation(), scene.policy(), facts)));
+        HealthChecks.Facts facts = Diagnoses.facts()
+                .with("machine.clockOff", Optional.of(Duration.ofMinutes(1)))
+                .with("periodic", periodic)
+                .build();
+        return Diagnoses.problems(new HealthCheckInput(scene.observation(), scene.policy(), facts));
     }
 
     private void assertBegins(Scene scene, String cause, ShellCommand next) {
@@ -93,7 +84,7 @@ class TrueCauseTest {
 
             assertTrue(problems.get(0).text().startsWith(cause), problems::toString);
             assertEquals(
-                    List.of("attend to i-0000000d first, because a new node waits for that member"),
+                    List.of("follow the fix for i-0000000d"),
                     problems.stream()
                             .filter(it -> it.text().startsWith("i-0000000a"))
                             .map(it -> it.fix().toString())
@@ -145,7 +136,7 @@ class TrueCauseTest {
         periodic = PeriodicModeState.failing(Optional.empty(), "cannot write the peers file");
 
         assertEquals(
-                "i-0000000a does not run etcd, and the last round of periodic mode has failed: cannot write the peers file",
+                "on this node, the last round of periodic mode has failed: cannot write the peers file",
                 problems(onNewNode()).get(0).text());
     }
 

@@ -22,7 +22,7 @@ import io.etcdaws.health.page.PageHeadline;
 import io.etcdaws.health.page.PageView;
 import io.etcdaws.health.page.Severity;
 import io.etcdaws.health.page.TimelineEvent;
-import io.etcdaws.health.rules.HealthCheckResult;
+import io.etcdaws.health.rules.Finding;
 import io.etcdaws.membership.change.ChangeOutcome.Changed;
 import io.etcdaws.membership.round.ports.RoundResult;
 import io.etcdaws.model.DecisionPolicy.Role;
@@ -32,7 +32,7 @@ import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.aws.TerminationNotice;
 import io.etcdaws.model.check.Condition;
-import io.etcdaws.model.check.HealthCheckName;
+import io.etcdaws.platform.config.Defaults;
 import io.etcdaws.platform.jobs.OpenConditions;
 import java.time.Duration;
 import java.time.Instant;
@@ -61,8 +61,8 @@ class NodePageTextsTest {
 
     @Test
     void isNeitherGreenNorYellowBeforeTheChecksHaveRunAndShowsWhatTheyFind() {
-        List<CompletableFuture<List<HealthCheckResult>>> runs = new ArrayList<>();
-        status.checkWith((seen, recording) -> {
+        List<CompletableFuture<List<Finding>>> runs = new ArrayList<>();
+        status.checkWith(Defaults.POLICY.build(), (seen, recording) -> {
             runs.add(new CompletableFuture<>());
             return runs.get(runs.size() - 1);
         });
@@ -73,22 +73,23 @@ class NodePageTextsTest {
                 view().headline());
         assertTrue(status.viewJson(0).contains("\"problems\":[]"));
 
-        runs.get(0).complete(List.of(HealthCheckResult.failed(HealthCheckName.GROUP, "no hook", Fix.of("add it"))));
+        runs.get(0).complete(List.of(fault(Condition.Kind.HOOK_MISSING, "no hook", "add it")));
         assertTrue(status.viewJson(0).contains("Serving, but needs attention"));
-        assertEquals(List.of(new Problem("no hook", Fix.of("add it"))), view().problems());
+        assertEquals(List.of(new Problem("no hook", Fix.of("add it"))), problems());
         assertEquals(1, runs.size());
     }
 
     @Test
     void saysWhatIsWrongAndHowToFixIt() {
+        status.checkWith(Defaults.POLICY.build(), (seen, recording) -> new CompletableFuture<>());
         ended(converged(withNotice(TerminationNotice.Kind.INTERRUPTED, "EC2 stops it at noon"), ONE_ZONE));
-        assertTrue(view().problems().get(0).text().startsWith("i-0000000c does not answer"), view()::toString);
+        assertTrue(problems().get(0).text().startsWith("i-0000000c does not answer"), view()::toString);
 
         status.problem(Optional.of("etcd.client-port is 0"));
         status.ended(failed(2));
 
         // After a failed round, it is unknown whether that node is still down.
-        List<Problem> problems = view().problems();
+        List<Problem> problems = problems();
         assertTrue(problems.get(0).text().endsWith("AWS did not answer"), problems::toString);
         assertTrue(problems.get(1).text().endsWith("etcd.client-port is 0"), problems::toString);
         assertTrue(problems.get(2).text().endsWith("EC2 stops it at noon"), problems::toString);
@@ -97,9 +98,11 @@ class NodePageTextsTest {
 
     @Test
     void aMemberThatHasFailedSinceTheChecksComesBeforeWhatTheyHaveFound() {
-        status.checkWith((seen, recording) -> CompletableFuture.completedFuture(List.of(
-                HealthCheckResult.failed(HealthCheckName.GROUP, "one zone", Fix.of("use two")),
-                HealthCheckResult.failed(HealthCheckName.NODES, "a has no connection to b", Fix.of("look")))));
+        status.checkWith(
+                Defaults.POLICY.build(),
+                (seen, recording) -> CompletableFuture.completedFuture(List.of(
+                        fault(ONE_ZONE.kind(), "one zone", "use two"),
+                        fault(Condition.Kind.NO_CONNECTION, "a has no connection to b", "look"))));
         ended(converged(withPeers(serving(1), serving(2), serving(3)), ONE_ZONE));
         assertEquals(List.of("a has no connection to b", "one zone"), texts());
 
@@ -110,8 +113,18 @@ class NodePageTextsTest {
         assertEquals(-1, texts().indexOf("a has no connection to b"));
     }
 
+    private static Finding fault(Condition.Kind kind, String text, String fix) {
+        return new Finding(kind, "etcd", new Problem(text, Fix.of(fix)), kind.check(), Condition.Rank.FAULT);
+    }
+
+    private List<Problem> problems() {
+        return view().problems().stream()
+                .map(it -> new Problem(it.text(), Fix.from(it.advice())))
+                .toList();
+    }
+
     private List<String> texts() {
-        return view().problems().stream().map(Problem::text).toList();
+        return problems().stream().map(Problem::text).toList();
     }
 
     @Test
@@ -121,8 +134,7 @@ class NodePageTextsTest {
         ended(refused(nobody));
         assertEquals(new PageHeadline(Severity.BAD, "No working cluster found"), view().headline());
         assertEquals(
-                new Problem("so it is", Fix.of("start the others")),
-                view().problems().get(0));
+                new Problem("so it is", Fix.of("start the others")), problems().get(0));
 
         ended(refused(withPeers()));
         assertTrue(view().headline().text().startsWith("Unknown: this node reaches no other"), view()::toString);
@@ -147,8 +159,7 @@ class NodePageTextsTest {
         assertEquals(
                 new PageHeadline(Severity.BUSY, "The cluster has quorum, but this node cannot reach most voters"),
                 view().headline());
-        assertTrue(
-                view().problems().stream().noneMatch(it -> it.fix().toString().contains("aws")), view()::toString);
+        assertTrue(problems().stream().noneMatch(it -> it.fix().toString().contains("aws")), view()::toString);
     }
 
     @Test
@@ -206,7 +217,7 @@ class NodePageTextsTest {
                 events.stream().map(TimelineEvent::text).toList());
         assertEquals(
                 new Problem("so it is", Fix.of("start the others")),
-                view().problems().get(view().problems().size() - 1));
+                problems().get(problems().size() - 1));
         assertEquals("wait-for-quorum", events.get(2).rule());
         assertEquals(
                 List.of("so it is", "seen by <script>alert(1)</script>"),

@@ -33,7 +33,7 @@ final class BlockedGroupSimulationTest {
         ofThree()
                 .at(25_000, Kind.BLOCK_JOIN, 0, 340)
                 .assertReaches(
-                        "because of \\[i-00000004]", "i-00000004 +status begins with: i-00000004 .*disk is full");
+                        "because of \\[i-00000004]", "i-00000004 +status begins with: on this node, .*disk is full");
     }
 
     @ParameterizedTest

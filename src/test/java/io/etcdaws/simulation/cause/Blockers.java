@@ -28,15 +28,6 @@ record Blockers(Simulation world, SimulatedEtcd leader) {
         return Stream.concat(first, cutOff()).collect(Collectors.toCollection(TreeSet::new));
     }
 
-    /** Whether only different values block the group, and this machine has those of a quorum. */
-    boolean isDifferenceHiddenFrom(SimulatedInstance machine) {
-        return isOnlyADifference() && machine.hasData(data -> hasQuorum(data.wrongValues));
-    }
-
-    boolean isOnlyADifference() {
-        return visibleFaults().findAny().isEmpty() && differing().findAny().isPresent();
-    }
-
     private Stream<String> faults() {
         return Stream.concat(visibleFaults(), differing());
     }

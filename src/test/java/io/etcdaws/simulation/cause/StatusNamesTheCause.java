@@ -4,7 +4,6 @@ import io.etcdaws.model.advice.Problem;
 import io.etcdaws.simulation.Plan;
 import io.etcdaws.simulation.Simulation;
 import io.etcdaws.simulation.aws.SimulatedInstance;
-import io.etcdaws.simulation.checker.Excuse;
 import io.etcdaws.simulation.checker.Invariant;
 import io.etcdaws.simulation.checker.Violation;
 import io.etcdaws.simulation.program.StatusRun;
@@ -88,21 +87,11 @@ public final class StatusNamesTheCause extends Invariant {
                 .filter(SimulatedInstance::runs)
                 .map(it -> it.id.value())
                 .filter(it -> !blockers.contains(it));
-        if (firstIn(text, blockers.stream()) >= firstIn(text, innocent) && !isExcused(machine)) {
+        if (firstIn(text, blockers.stream()) >= firstIn(text, innocent)) {
             world.fail(new Violation(
                     getClass().getSimpleName(),
                     blockers + " blocks the group, but status on " + machine + " begins with: " + cause));
         }
-    }
-
-    private boolean isExcused(SimulatedInstance machine) {
-        return world.leader()
-                .map(leader -> new Blockers(world, leader))
-                .filter(it -> world.excuses(Excuse.UNCOMPARED_MEMBER, it.isDifferenceHiddenFrom(machine))
-                        || world.excuses(
-                                Excuse.NO_PERIODIC_MODE,
-                                it.isOnlyADifference() && world.plan.has(Plan.Option.ONE_SHOT)))
-                .isPresent();
     }
 
     private static int firstIn(String text, Stream<String> names) {

@@ -113,9 +113,6 @@ public enum Excuse {
     WRONG_MAJORITY,
     /** The majority depends on members that joined after the last comparison that a node had the time for, or on voters that were lost during a tie. See "Damage". */
     ONLY_NEW_WITNESSES,
-    /** A node's comparison ended at a majority, so its {@code status} did not name the member that differs. See "Damage". */
-    UNCOMPARED_MEMBER,
-
     /** The quorum needed the vote of a member that had copied disputed values. See "Damage". */
     DISPUTED_VOTE_NEEDED,
     /** The voters have different values, and none of the values has a majority. See "What needs an operator". */

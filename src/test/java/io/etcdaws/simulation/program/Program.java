@@ -37,6 +37,7 @@ import io.etcdaws.platform.config.ReconcileSettings.Mode;
 import io.etcdaws.platform.etcd.options.PeersFileSettings;
 import io.etcdaws.platform.os.MonotonicClock;
 import io.etcdaws.platform.os.SystemMonotonicClock;
+import io.etcdaws.platform.os.Threads;
 import io.etcdaws.simulation.Guard;
 import io.etcdaws.simulation.LocalReadFault;
 import io.etcdaws.simulation.Plan.Option;
@@ -50,12 +51,14 @@ import java.time.Duration;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
@@ -139,6 +142,10 @@ public final class Program {
     /** The instances in AWS's last answer to a scan of the group. */
     public Set<InstanceId> listedByAws = Set.of();
 
+    /** What a command does with its observation. It may block, and returns how the command ends. */
+    @Nullable
+    Function<Observation, Runnable> afterObserving;
+
     private final Mode mode;
     private final Consumer<Optional<Observation>> observed;
 
@@ -183,13 +190,25 @@ public final class Program {
             context.spawnAnonymous(ReadOnlyObserver.create(ports, failure))
                     .tell(new ReadOnlyObserver.Look(Set.of(), context.getSelf()));
             return Behaviors.receiveMessage(seen -> {
-                if (alive) {
+                if (alive && afterObserving != null) {
+                    continueWith(seen, afterObserving);
+                } else if (alive) {
                     die();
                     observed.accept(Optional.of(seen));
                 }
                 return Behaviors.same();
             });
         });
+    }
+
+    private void continueWith(Observation seen, Function<Observation, Runnable> work) {
+        var unused = Threads.start("command", () -> work.apply(seen))
+                .result()
+                .whenComplete((print, failure) -> deliver(() -> {
+                    die();
+                    Objects.requireNonNull(print, () -> "the command has failed: " + failure)
+                            .run();
+                }));
     }
 
     /** As after SIGHUP. */

@@ -1,10 +1,13 @@
 package io.etcdaws.simulation.program;
 
+import io.etcdaws.Samples;
 import io.etcdaws.backup.rules.BackupStatus;
+import io.etcdaws.health.HealthCollector;
+import io.etcdaws.health.rules.Diagnoses;
 import io.etcdaws.health.rules.HealthCheckInput;
 import io.etcdaws.health.rules.HealthChecks;
 import io.etcdaws.health.rules.PeriodicModeState;
-import io.etcdaws.health.rules.ProblemCauseRules;
+import io.etcdaws.membership.compare.MemberHashComparer;
 import io.etcdaws.membership.round.ports.RoundResult;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.DecisionPolicy;
@@ -42,8 +45,11 @@ public final class StatusRun {
     public StatusRun(Simulation world, SimulatedInstance machine, Consumer<List<Problem>> printed) {
         this.world = world;
         this.machine = machine;
-        this.observer = new Program(
-                world, machine, Mode.PLAN, seen -> seen.map(this::problems).ifPresent(printed));
+        this.observer = new Program(world, machine, Mode.PLAN, any -> {});
+        observer.afterObserving = seen -> {
+            List<Problem> problems = problems(seen);
+            return () -> printed.accept(problems);
+        };
     }
 
     public boolean isRunning() {
@@ -60,13 +66,16 @@ public final class StatusRun {
                 new HealthChecks.AwsAccess(Optional.empty(), Optional.of(Map.of())),
                 new HealthChecks.Machine(
                         Optional.of(Duration.ofMinutes(1)), Map.of(), OptionalDouble.of(1), OptionalDouble.of(0)),
-                new HealthChecks.Metrics(OptionalLong.of(MaintenancePort.QUOTA), false, connections()),
+                new HealthChecks.Metrics(OptionalLong.of(MaintenancePort.QUOTA), false, connections(), 0),
                 HealthChecks.Stored.unread(BackupStatus.NOT_CONFIGURED, Optional.empty()),
                 periodicMode());
         // Root may read the journal, as periodic mode may.
         Program reader = machine.periodic().stream().findFirst().orElse(observer);
         Observation examined = seen.with(new DiskPort(world, reader).examine());
-        return ProblemCauseRules.causeFirst(HealthChecks.of(new HealthCheckInput(examined, observer.policy(), facts)));
+        return Diagnoses.problems(HealthCollector.withBriefComparison(
+                new HealthCheckInput(examined, observer.policy(), facts),
+                new MemberHashComparer(new MaintenancePort(world, observer), Samples::endpoint),
+                Program.PROBE_TIMEOUT));
     }
 
     private Map<MemberId, Set<MemberId>> connections() {

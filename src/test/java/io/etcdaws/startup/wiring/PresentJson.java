@@ -9,9 +9,9 @@ import io.etcdaws.backup.rules.RecordingHealth;
 import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.health.DoctorCommand;
 import io.etcdaws.health.page.PageView;
+import io.etcdaws.health.rules.Diagnosis;
 import io.etcdaws.health.rules.EtcdUpgradeChecks;
 import io.etcdaws.health.rules.HealthCheckInput;
-import io.etcdaws.health.rules.HealthCheckResult;
 import io.etcdaws.health.rules.HealthChecks;
 import io.etcdaws.health.server.NodeStatusTracker;
 import io.etcdaws.membership.report.MembershipAuditRecord;
@@ -82,15 +82,15 @@ public final class PresentJson {
     private void addDoctor() {
         Observation seen = Specimens.of(Observation.class).get(0);
         HealthChecks.Facts facts = Specimens.of(HealthChecks.Facts.class).get(0);
-        List<HealthCheckResult> checks =
-                new ArrayList<>(HealthChecks.of(new HealthCheckInput(seen, Defaults.POLICY.build(), facts)));
-        checks.addAll(EtcdUpgradeChecks.to(
-                new EtcdVersion(3, 6), seen, Set.of(), false, EtcdUpgradeChecks.Log.WITHOUT_V2_REQUESTS));
+        HealthCheckInput.Upgrade upgrade = new HealthCheckInput.Upgrade(
+                new EtcdVersion(3, 6), Set.of(), false, EtcdUpgradeChecks.Log.WITHOUT_V2_REQUESTS);
+        List<Diagnosis> diagnoses = new ArrayList<>(List.of(Diagnosis.of(new HealthCheckInput(
+                        seen, Defaults.POLICY.build(), facts)
+                .with(new HealthCheckInput.DoctorFacts(Optional.empty(), Optional.empty(), Optional.of(upgrade))))));
         for (ExitCode code : ExitCode.values()) {
-            checks.add(DoctorCommand.failed(new CommandFailedException(code, Specimens.TEXT)));
+            diagnoses.add(DoctorCommand.failed(new CommandFailedException(code, Specimens.TEXT)));
         }
-        shape.add(
-                "doctor", DoctorCommand.report(DoctorCommand.UNOBSERVED, checks).as(OutputFormat.JSON));
+        diagnoses.forEach(it -> shape.add("doctor", DoctorCommand.report(it).as(OutputFormat.JSON)));
     }
 
     private void addLog() {

@@ -55,8 +55,7 @@ public final class EtcdExitAdvice {
                 Fix.of("correct the cause that etcd's log shows", ExternalCommand.LOG_OF_ETCD));
         Problem problem = data.isEmpty() ? exits : withFindingAboutData(exits, data, doubt);
         // etcd may exit with a vague error, and log the reason just before.
-        return Optional.of(
-                error.isPresent() ? local.repeatedError().map(problem::and).orElse(problem) : local.addTo(problem));
+        return Optional.of(error.isPresent() ? local.addTo(problem, Optional.empty()) : local.addTo(problem));
     }
 
     private static Problem withFindingAboutData(Problem exits, DataDirectory data, Optional<String> doubt) {

@@ -3,16 +3,19 @@ package io.etcdaws.membership.rules.advice;
 import static io.etcdaws.model.ObservationText.size;
 
 import io.etcdaws.model.Observation;
+import io.etcdaws.model.OwnMemberFinder;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.TrialStartResult;
 import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.ManualPage;
 import io.etcdaws.model.advice.Problem;
+import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.etcd.LocalEtcdEvidence;
 import io.etcdaws.model.etcd.LocalEtcdEvidence.End;
 import io.etcdaws.model.etcd.LocalEtcdEvidence.Listeners;
 import io.etcdaws.model.etcd.LocalEtcdEvidence.Unit;
+import io.etcdaws.model.etcd.Member;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -32,10 +35,14 @@ public record LocalEtcdAdvice(Observation seen, LocalEtcdEvidence evidence) {
 
     /** Adds the evidence to the text of a problem about this node's etcd. */
     public Problem addTo(Problem problem) {
+        return addTo(problem, ofLastEnd(evidence.exitError()));
+    }
+
+    Problem addTo(Problem problem, Optional<String> exitError) {
         List<String> facts = new ArrayList<>();
         evidence.unit().ifPresent(it -> facts.add("The unit etcd is " + it.state() + " (" + it.subState() + ")"));
         evidence.lastEnd().ifPresent(it -> facts.add(describe(it)));
-        ofLastEnd(evidence.exitError()).ifPresent(it -> facts.add("etcd's last fatal error was \"" + it + "\""));
+        exitError.ifPresent(it -> facts.add("etcd's last fatal error was \"" + it + "\""));
         repeatedError().ifPresent(facts::add);
         return facts.isEmpty() ? problem : problem.and(String.join(". ", facts));
     }
@@ -49,8 +56,47 @@ public record LocalEtcdAdvice(Observation seen, LocalEtcdEvidence evidence) {
         return evidence.repeatedError().map(it -> "etcd's log repeats \"" + it + "\"");
     }
 
+    /** Returns the step for this node's instance, whose etcd is not healthy. */
+    public Fix fixFor(Instance self) {
+        return switch (NodeFaultAdvice.of(self, seen)) {
+            case CUT_OFF ->
+                repeatedError().isPresent()
+                        ? NodeFaultAdvice.FIX_FOR_QUOTED_ERROR
+                        : Fix.of(
+                                "if etcd has just started, or copies a large database, wait. Otherwise read its log",
+                                ExternalCommand.LOG_OF_ETCD);
+            case ETCD_STOPPED, NOT_JOINED ->
+                failsAgainAndAgain()
+                        ? Fix.of("etcd exits here. Correct the cause that its log shows", ExternalCommand.LOG_OF_ETCD)
+                        : Fix.of(
+                                        "no rule keeps etcd from starting on this node. If it was stopped, start it",
+                                        ExternalCommand.START_ETCD.here())
+                                .then("if it waits or exits, read the logs", ExternalCommand.BOTH_LOGS);
+            default -> NodeFaultAdvice.fixFor(self, seen);
+        };
+    }
+
+    /** Returns a problem if this node's member has run before and is down, and no rule can tell whether it still has its data. */
+    public Optional<Problem> unseenData() {
+        return seen.clusters()
+                .withQuorum()
+                .filter(any -> seen.dataDirectory().isUnknown() && seen.ownEtcd() instanceof PeerState.NotServing)
+                .flatMap(view -> OwnMemberFinder.in(view, seen).filter(Member::started))
+                .map(own -> new Problem(
+                        seen.self().id() + " does not run etcd, and its data may be lost: etcd-aws cannot see it",
+                        Fix.of(
+                                        "if etcd's data directory still has the data, start etcd",
+                                        ExternalCommand.START_ETCD.here())
+                                .then(
+                                        "if it is empty, as an instance store is after a stop, remove the member through another one",
+                                        ExternalCommand.removeMember(own.id()))
+                                .then(
+                                        "then start etcd. The node joins as a new member",
+                                        ExternalCommand.RESTART_ETCD.here())));
+    }
+
     /** Returns whether etcd has failed, and systemd starts it again. A start by hand would change nothing. */
-    boolean failsAgainAndAgain() {
+    private boolean failsAgainAndAgain() {
         return evidence.unit().filter(it -> !it.isStopped()).isPresent()
                 && evidence.lastEnd().filter(it -> it.kind() != End.Kind.CLEAN).isPresent();
     }

@@ -11,14 +11,11 @@ import io.etcdaws.model.advice.ManualPage;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.advice.ShellCommand;
 import io.etcdaws.model.aws.Instance;
-import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.InstanceSighting;
 import io.etcdaws.model.check.Condition;
 import io.etcdaws.model.etcd.Member;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -47,7 +44,7 @@ public record MissingQuorumAdvice(ClusterView view, Observation seen) {
             return condition(
                     "has lost its quorum for good: " + gone.size() + " of its " + voters
                             + " voters were on instances that are gone (" + names(gone) + ")",
-                    toRestoreWithout(gone));
+                    toRestoreWithout(gone, EtcdAwsCommand.RESTORE_LATEST));
         }
         String finding =
                 "has no quorum: etcd answers on " + (voters - missing.size()) + " of its " + voters + " voters";
@@ -67,9 +64,14 @@ public record MissingQuorumAdvice(ClusterView view, Observation seen) {
         if (emptied.isEmpty()) {
             return condition(finding, toBringBack(awaited, lost));
         }
-        Fix fix = isLost
-                ? toRestoreBesideEmptyDisks(lost)
-                : areStopped(awaited) ? toRestoreUnlessStarted(awaited, lost) : toBringBack(awaited, lost);
+        Fix fix = toBringBack(awaited, lost);
+        if (isLost) {
+            fix = toRestoreBesideEmptyDisks(lost);
+        } else if (areStopped(awaited)) {
+            // A node that has its data starts etcd by itself, so the others have probably lost theirs, too.
+            fix = toRestoreBesideEmptyDisks(missing)
+                    .then("no restore is needed if you can start etcd with its data on " + names(awaited));
+        }
         return condition(
                 finding + ", and this node's member cannot vote, because its data directory is empty",
                 fix.after("put this node's data back if you have moved it. Otherwise "));
@@ -99,16 +101,6 @@ public record MissingQuorumAdvice(ClusterView view, Observation seen) {
                 && members.stream().allMatch(it -> NodeFaultAdvice.of(it, view, seen) == NodeFaultAdvice.ETCD_STOPPED);
     }
 
-    /**
-     * Advises a restore, unless the stopped members can start. A node that has its data starts etcd by itself, so the other nodes have probably lost
-     * their data together with this one.
-     */
-    private Fix toRestoreUnlessStarted(List<Member> stopped, List<Member> lost) {
-        return toRestoreBesideEmptyDisks(
-                        Stream.concat(lost.stream(), stopped.stream()).toList())
-                .then("no restore is needed if you can start etcd with its data on " + names(stopped));
-    }
-
     private boolean hasLostItsData(Member own) {
         return seen.dataDirectory().isEmpty() && (own.started() || OwnMemberFinder.hasRunHere(own, view, seen));
     }
@@ -123,25 +115,17 @@ public record MissingQuorumAdvice(ClusterView view, Observation seen) {
                     "the members elect no leader. To see the error that a member's etcd repeats, run on its node",
                     EtcdAwsCommand.STATUS);
         }
-        Map<NodeFaultAdvice, List<Member>> faults = missing.stream()
-                .collect(Collectors.groupingBy(
-                        voter -> NodeFaultAdvice.of(voter, view, seen), TreeMap::new, Collectors.toList()));
-        Fix toReturn = faults.entrySet().stream()
-                .map(it -> it.getKey().toBringBack(it.getValue(), instancesOf(it.getValue())))
-                .reduce(Fix.NONE, Fix::then)
+        Fix toReturn = NodeFaultAdvice.toBringBack(
+                        missing,
+                        it -> NodeFaultAdvice.of(it, view, seen),
+                        it -> seen.sightingOf(it).flatMap(InstanceSighting::instance))
                 .then(NodeFaultAdvice.LAST_RESORT);
         if (areStopped(missing)) {
             return toReturn.then(toRestoreWithout(
-                            Stream.concat(lost.stream(), missing.stream()).toList())
+                            Stream.concat(lost.stream(), missing.stream()).toList(), EtcdAwsCommand.RESTORE_LATEST)
                     .after("etcd cannot start where the data directory is empty. If too few nodes have their data, "));
         }
         return toReturn.then("only if too few come back, restore the cluster", EtcdAwsCommand.RESTORE_LATEST);
-    }
-
-    private List<InstanceId> instancesOf(List<Member> members) {
-        return members.stream()
-                .flatMap(it -> seen.sightingOf(it).flatMap(InstanceSighting::instance).stream())
-                .toList();
     }
 
     /** Advises a restore while this node's disk is empty. A node with data cannot see the empty disk, so it would refuse a plain restore. */
@@ -149,10 +133,6 @@ public record MissingQuorumAdvice(ClusterView view, Observation seen) {
         return toRestoreWithout(
                 lost,
                 lost.containsAll(view.voters()) ? EtcdAwsCommand.RESTORE_LATEST : EtcdAwsCommand.RESTORE_WHAT_IS_LEFT);
-    }
-
-    private Fix toRestoreWithout(List<Member> lost) {
-        return toRestoreWithout(lost, EtcdAwsCommand.RESTORE_LATEST);
     }
 
     /** Advises a restore on a node that still has data, if there is one, because that node may have later changes than the newest snapshot. */

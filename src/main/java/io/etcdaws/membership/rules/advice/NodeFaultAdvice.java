@@ -17,11 +17,13 @@ import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.Member;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** Why the etcd of an instance does not serve with quorum, and the step that helps. If nothing shows the cause, the step says where to look. All advice about a single node comes from here. */
+/** Why the etcd of an instance does not serve with quorum, and the step that helps. If nothing shows the cause, the step says where to look. {@link LocalEtcdAdvice} knows more about this node. */
 public enum NodeFaultAdvice {
     INSTANCE_STOPPED,
     INSTANCE_STARTING,
@@ -30,12 +32,6 @@ public enum NodeFaultAdvice {
     ETCD_STOPPED,
     /** etcd does not run on another node, and has never run there as a member of the cluster that serves. */
     NOT_JOINED,
-    /** etcd does not run on this node, and nothing is known to prevent its start. */
-    STOPPED_HERE,
-    /** The evidence on this node shows a cause, which {@link LocalEtcdAdvice} reports. */
-    CAUSE_SHOWN_HERE,
-    ETCD_HELD_BACK,
-    ETCD_EXITS,
     ETCD_HANGS,
     /** Nothing shows whether etcd runs on this node. */
     OWN_SILENCE,
@@ -51,10 +47,6 @@ public enum NodeFaultAdvice {
     OTHER_CLUSTER,
     /** etcd runs, but does not reach the quorum that is running. From outside, a member that is still reading its log looks the same. */
     CUT_OFF,
-    /** The same on this node, whose log repeats no error. */
-    CUT_OFF_HERE,
-    /** The same on this node, whose log repeats an error. */
-    REPEATS_ERROR_HERE,
     /** Nothing is wrong with the node, but too few other members run. */
     TOO_FEW_OTHERS;
 
@@ -79,12 +71,12 @@ public enum NodeFaultAdvice {
 
     /** Returns a fix with the step for each instance, because only one of the steps may help. */
     public static Fix toBringBack(List<Instance> instances, Observation seen) {
-        Map<NodeFaultAdvice, List<InstanceId>> faults = instances.stream()
-                .collect(Collectors.groupingBy(
-                        it -> of(it, seen), TreeMap::new, Collectors.mapping(Instance::id, Collectors.toList())));
-        return faults.entrySet().stream()
-                .map(it -> it.getKey().toBringBack(it.getValue(), it.getValue()))
-                .reduce(Fix.NONE, Fix::then);
+        Map<InstanceId, NodeFaultAdvice> faults =
+                instances.stream().collect(Collectors.toMap(Instance::id, it -> of(it, seen)));
+        return toBringBack(
+                instances.stream().map(Instance::id).toList(),
+                id -> Objects.requireNonNull(faults.get(id)),
+                Optional::of);
     }
 
     public static NodeFaultAdvice of(Instance instance, Observation seen) {
@@ -98,8 +90,9 @@ public enum NodeFaultAdvice {
                 && instance.address().stream().anyMatch(seen.self().address()::isInOtherFamilyThan)) {
             return UNREACHABLE_IN_OTHER_FAMILY;
         }
-        if (seen.isSelf(instance.id())) {
-            return fault.onThisNode(seen);
+        if (seen.isSelf(instance.id()) && seen.isOwnEtcdSilent()) {
+            // No firewall is between this node and its own etcd.
+            return seen.ownEtcdHangs() ? ETCD_HANGS : OWN_SILENCE;
         }
         return fault == ETCD_STOPPED && hasYetToJoin(instance, seen) ? NOT_JOINED : fault;
     }
@@ -110,31 +103,20 @@ public enum NodeFaultAdvice {
                 .anyMatch(started -> seen.expectedWithout(started).contains(instance));
     }
 
-    /** Refines this fault for the local node, which knows its own data, and has no firewall between it and its own etcd. */
-    private NodeFaultAdvice onThisNode(Observation seen) {
-        LocalEtcdAdvice local = new LocalEtcdAdvice(seen);
-        if (local.cause().isPresent()) {
-            return CAUSE_SHOWN_HERE;
-        }
-        if (this == CUT_OFF) {
-            return local.repeatedError().isPresent() ? REPEATS_ERROR_HERE : CUT_OFF_HERE;
-        }
-        if (seen.isOwnEtcdSilent()) {
-            return seen.ownEtcdHangs() ? ETCD_HANGS : OWN_SILENCE;
-        }
-        if (this != ETCD_STOPPED) {
-            return this;
-        }
-        if (seen.dataDirectory().lacksGoodData() && !seen.clusters().serves()) {
-            return ETCD_HELD_BACK;
-        }
-        return EtcdExitAdvice.in(seen).isPresent() || local.failsAgainAndAgain() ? ETCD_EXITS : STOPPED_HERE;
-    }
-
-    /** Returns the fix that brings these instances back. {@code names} are the names of the instances, or of their members. */
-    Fix toBringBack(List<?> names, List<InstanceId> instances) {
-        return fixFor(instances)
-                .after("bring back " + names.stream().map(String::valueOf).collect(Collectors.joining(", ")) + ": ");
+    /** The same for instances or members, which the fix names. */
+    static <T> Fix toBringBack(
+            List<T> missing, Function<T, NodeFaultAdvice> fault, Function<T, Optional<InstanceId>> instance) {
+        Map<NodeFaultAdvice, List<T>> faults =
+                missing.stream().collect(Collectors.groupingBy(fault, TreeMap::new, Collectors.toList()));
+        return faults.entrySet().stream()
+                .map(same -> same.getKey()
+                        .fixFor(same.getValue().stream()
+                                .flatMap(it -> instance.apply(it).stream())
+                                .toList())
+                        .after("bring back "
+                                + same.getValue().stream().map(String::valueOf).collect(Collectors.joining(", "))
+                                + ": "))
+                .reduce(Fix.NONE, Fix::then);
     }
 
     private Fix fixFor(List<InstanceId> instances) {
@@ -154,16 +136,6 @@ public enum NodeFaultAdvice {
                                 EtcdAwsCommand.STATUS)
                         .then("if etcd-aws is not installed there, see "
                                 + ManualPage.RUNBOOKS.section("A node does not join"));
-            case STOPPED_HERE ->
-                Fix.of(
-                                "no rule keeps etcd from starting on this node. If it was stopped, start it",
-                                ExternalCommand.START_ETCD.here())
-                        .then("if it waits or exits, read the logs", ExternalCommand.BOTH_LOGS);
-            case CAUSE_SHOWN_HERE -> Fix.of("correct the problem of etcd on this node first");
-            case ETCD_HELD_BACK ->
-                Fix.of("etcd has no good data to start with here. See what this node waits for", EtcdAwsCommand.PLAN);
-            case ETCD_EXITS ->
-                Fix.of("etcd exits here. Correct the cause that its log shows", ExternalCommand.LOG_OF_ETCD);
             case ETCD_HANGS ->
                 Fix.on(
                         instances,
@@ -193,11 +165,6 @@ public enum NodeFaultAdvice {
                         instances,
                         "if etcd has just started there, wait a minute. Otherwise see what that node knows",
                         EtcdAwsCommand.STATUS);
-            case CUT_OFF_HERE ->
-                Fix.of(
-                        "if etcd has just started, or copies a large database, wait. Otherwise read its log",
-                        ExternalCommand.LOG_OF_ETCD);
-            case REPEATS_ERROR_HERE -> FIX_FOR_QUOTED_ERROR;
             case TOO_FEW_OTHERS -> Fix.of("nothing on that node: too few other members run");
         };
     }

@@ -69,8 +69,9 @@ public record LearnerRules(ClusterView view, Observation observation) {
                 .filter(member -> observation.recordOf(member).unreachedSince().stream()
                         .anyMatch(since -> observation.hasPassed(UNTIL_REPORTED, since)))
                 .filter(observation::expects)
-                .map(member ->
-                        describeUnreached(member, observation.recordOf(member).unread()))
+                .map(member -> describeUnreached(
+                                member, observation.recordOf(member).unread())
+                        .about(observation.nameOf(member)))
                 .toList();
     }
 

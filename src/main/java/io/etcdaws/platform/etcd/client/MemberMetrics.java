@@ -25,6 +25,7 @@ public record MemberMetrics(Map<String, Double> values, Optional<Instant> at) {
     static final String PATH = "/metrics";
 
     private static final String STARTED = "process_start_time_seconds";
+    private static final Duration LONGEST_BETWEEN_COMPACTIONS = Duration.ofHours(25);
     private static final String QUOTA = "etcd_server_quota_backend_bytes";
     private static final String WRITES = "etcd_disk_wal_fsync_duration_seconds_bucket{le=\"";
 
@@ -73,6 +74,28 @@ public record MemberMetrics(Map<String, Double> values, Optional<Instant> at) {
         return Optional.ofNullable(values.get("etcd_debugging_mvcc_db_compaction_last"))
                 .filter(seconds -> seconds > 0)
                 .map(seconds -> Instant.ofEpochSecond(seconds.longValue()));
+    }
+
+    /**
+     * How many revisions the member keeps beyond its keys, if it has never compacted, or not for more than a day. Otherwise 0. Before 3.5, etcd
+     * only reports whether it has compacted since its start.
+     */
+    public long uncompactedRevisions() {
+        Double compacted = values.get("etcd_debugging_mvcc_compact_revision");
+        boolean hasCompacted =
+                values.getOrDefault("etcd_debugging_mvcc_db_compaction_total_duration_milliseconds_count", 0.0) > 0;
+        boolean hasStopped = (hasCompacted ? lastCompaction() : startedAt())
+                .flatMap(since ->
+                        at.map(now -> since.plus(LONGEST_BETWEEN_COMPACTIONS).isBefore(now)))
+                .orElse(false);
+        return compacted == null || (compacted > 0 && !hasStopped)
+                ? 0
+                : Math.max(
+                        0,
+                        revision()
+                                - Math.max(0, compacted.longValue())
+                                - values.getOrDefault("etcd_debugging_mvcc_keys_total", 0.0)
+                                        .longValue());
     }
 
     /** Counts the changes of users and roles. */

@@ -3,11 +3,14 @@ package io.etcdaws.membership.rules.comparison;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.etcdaws.health.rules.HealthCheckResult;
-import io.etcdaws.health.rules.SameDataCheck;
+import io.etcdaws.health.rules.Diagnoses;
+import io.etcdaws.health.rules.Diagnosis;
+import io.etcdaws.health.rules.HealthCheckInput;
 import io.etcdaws.membership.rules.Scene;
 import io.etcdaws.model.ClusterView;
+import io.etcdaws.model.check.HealthCheckName;
 import io.etcdaws.model.etcd.MemberId;
+import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -44,11 +47,12 @@ class MemberDataComparisonTest {
             a=1 b=1 c=2v | false | not all voters could be compared
             """)
     void doctorNamesTheMemberAndPassesOnlyIfAllWereCompared(String hashes, boolean holds, String finding) {
-        HealthCheckResult check = SameDataCheck.of(
-                Comparisons.of(hashes),
-                Scene.running("a", "a leader", "b voter", "c voter").view());
-        assertEquals(holds, check.holds());
-        assertTrue(check.finding().startsWith(finding), check::toString);
+        Diagnosis diagnosis = Diagnosis.of(Diagnoses.input(Scene.running("a", "a leader", "b voter", "c voter"))
+                .with(Comparisons.of(hashes))
+                .with(new HealthCheckInput.DoctorFacts(Optional.empty(), Optional.empty(), Optional.empty())));
+
+        assertEquals(holds, diagnosis.passed().containsKey(HealthCheckName.SAME_DATA));
+        assertTrue(Diagnoses.textOf(HealthCheckName.SAME_DATA, diagnosis).startsWith(finding), diagnosis::toString);
     }
 
     @ParameterizedTest
