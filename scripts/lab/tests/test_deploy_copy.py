@@ -36,6 +36,14 @@ class CopyCommandsTest(OperatorTest):
         self.assertRegex(run(SCRIPTS / "destroy", "etcd-copy", text="etcd-copy\n", **self.environment), f"this stays.*\n  - the bucket {bucket}")
         self.assertIn(bucket, self.buckets())
 
+    def test_theUpgradeStepGivesAnExistingCopyItsKey(self) -> None:
+        before = self.follow(PAGE["Set it up"][0].replace("--parameter WithKmsKey=yes", ""))
+        self.assertNotIn("CopyKmsKey\t", before)
+        (bucket,) = self.buckets()
+        (step,) = runbooks.sections(ROOT / "docs/upgrade-notes.md")["The backup's KMS key"]
+        self.assertIn("CopyKmsKey\t", self.follow(step))
+        self.assertEqual([bucket], self.buckets())
+
     def test_aStackOfAReleaseIsToldToGetTheRoleFirst(self) -> None:
         self.aws.add_stack("etcd", "CREATE_COMPLETE").parameters = {"CopyBucket": ""}
         self.assertIn("update once without CopyBucket", self.deploy_stack("etcd-peers", CopyBucket="copy", CopyKmsKey=COPY_KEY))
