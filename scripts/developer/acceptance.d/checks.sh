@@ -75,7 +75,7 @@ await_ended() { for instance in $1; do await "$instance has ended" has_ended "$i
 await_healthy_members() { # [FORMER INSTANCES]
     await_ended "${1:-}"
     await "the group has three members in service" has_members InService "${1:-}"
-    for member in $members; do await "status on $member is healthy" on "$member" "etcd-aws status"; done
+    for member in $members; do await "status on $member is healthy" on "$member" "etcd-aws status --wait 30s && etcd-aws status"; done
 }
 
 check_writes() {

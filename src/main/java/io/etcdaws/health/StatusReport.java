@@ -8,6 +8,7 @@ import io.etcdaws.health.rules.Diagnosis;
 import io.etcdaws.health.rules.Finding;
 import io.etcdaws.health.rules.HealthCheckInput;
 import io.etcdaws.health.rules.HealthChecks;
+import io.etcdaws.health.rules.UnfinishedChangeChecks;
 import io.etcdaws.health.server.InstanceCardBuilder;
 import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.PeerState;
@@ -120,7 +121,10 @@ record StatusReport(HealthCheckInput input) {
 
     /** Waiting ends no warning, such as that no voter of a cluster of one can fail. */
     CommandReport reportOfWait() {
-        return report(Diagnosis.ofWait(input), verdict -> !verdict.fails(), false);
+        return report(
+                Diagnosis.of(input, UnfinishedChangeChecks.changes(input.seen(), input.policy())),
+                verdict -> !verdict.fails(),
+                false);
     }
 
     private CommandReport report(Diagnosis diagnosis, Predicate<ClusterVerdict> isOk, boolean verdictIsPrinted) {

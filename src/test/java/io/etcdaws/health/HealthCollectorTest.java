@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -21,8 +22,32 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 final class HealthCollectorTest {
+
+    @ParameterizedTest
+    @CsvSource({"-1, 0, 1, 900", "0, 0, 1, 900", "500, 0, 1, 0", "500, 0, 26, 400", "500, 3, 26, 0"})
+    void oldRevisionsCountOnlyIfNoCompactionIsSeen(double compacted, double compactions, int hours, long old) {
+        Map<String, Double> values = Map.of(
+                "etcd_debugging_mvcc_compact_revision",
+                compacted,
+                "etcd_debugging_mvcc_current_revision",
+                1000.0,
+                "etcd_debugging_mvcc_keys_total",
+                100.0,
+                "etcd_debugging_mvcc_db_compaction_total_duration_milliseconds_count",
+                compactions,
+                "process_start_time_seconds",
+                0.0);
+
+        assertEquals(
+                old,
+                new MemberMetrics(values, Optional.of(Instant.EPOCH.plus(Duration.ofHours(hours))))
+                        .uncompactedRevisions());
+    }
+
     @Test
     void aMetricThatEtcd2LacksIsNoFault() throws IOException {
         Map<String, Double> recorded = Files.readAllLines(Path.of("src/test/resources/metrics/etcd-2.3.8.txt")).stream()

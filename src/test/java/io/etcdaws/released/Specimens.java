@@ -42,6 +42,7 @@ public final class Specimens {
     private static final Map<Class<?>, List<?>> LEAVES = Map.ofEntries(
             entry(String.class, List.of(TEXT)),
             entry(boolean.class, List.of(false, true)),
+            entry(Boolean.class, List.of(false, true)),
             entry(int.class, List.of(1)),
             entry(Integer.class, List.of(1)),
             entry(long.class, List.of(1L)),

@@ -127,7 +127,9 @@ record DatabaseUsageReport(DatabaseCopy copy, DatabaseContents contents, Optiona
                                 EtcdAwsCommand.setQuota(Math.min(
                                         2 * Math.max(limit, contents.database().size()),
                                         DatabaseSpaceRemedy.LARGEST_QUOTA)))
-                        .then(Fix.on("the same node", "then restart etcd", ExternalCommand.RESTART_ETCD));
+                        .at(Fix.Machine.EACH)
+                        .then(Fix.on("the same node", "then restart etcd", ExternalCommand.RESTART_ETCD)
+                                .at(Fix.Machine.EACH));
         };
         return fix.toString();
     }

@@ -72,7 +72,7 @@ public record BootstrapRestore(
                 throw new CommandFailedException(
                         ExitCode.TIMED_OUT,
                         "gave up waiting for the first restore: " + step.why(),
-                        Fix.of("on each node, run", EtcdAwsCommand.BOOTSTRAP));
+                        Fix.of("on each node, run", EtcdAwsCommand.BOOTSTRAP).at(Fix.Machine.EACH));
             }
             Threads.sleep(PAUSE);
         }

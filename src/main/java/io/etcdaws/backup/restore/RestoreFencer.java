@@ -88,6 +88,7 @@ record RestoreFencer(
                                             "each node that the restore waits for",
                                             "restart etcd, or terminate the instance",
                                             ExternalCommand.RESTART_ETCD)
+                                    .at(Fix.Machine.EACH)
                                     .then(ProblemText.of(Rerun.THEN))));
         }
     }

@@ -94,6 +94,7 @@ public record BackupStatus(
                 "backups are failing, and " + since + ": " + problem.orElse("no node saves snapshots"),
                 problem.isPresent()
                         ? Fix.of("correct this, then save a snapshot", EtcdAwsCommand.SAVE_SNAPSHOT)
-                        : Fix.of("look for the reason on each node", ExternalCommand.LOG_OF_PERIODIC_MODE));
+                        : Fix.of("look for the reason on each node", ExternalCommand.LOG_OF_PERIODIC_MODE)
+                                .at(Fix.Machine.EACH));
     }
 }

@@ -78,7 +78,8 @@ public record RecordingHealth(
                     what + failure.map(it -> ": " + it.reason()).orElse(""),
                     failure.isPresent()
                             ? Fix.of("correct this. The recording then catches up by itself")
-                            : Fix.of("look for the reason on each node", ExternalCommand.LOG_OF_PERIODIC_MODE)));
+                            : Fix.of("look for the reason on each node", ExternalCommand.LOG_OF_PERIODIC_MODE)
+                                    .at(Fix.Machine.EACH)));
         }
         return restorable
                 .filter(RestorableRanges::endsInGap)

@@ -8,7 +8,6 @@ import io.etcdaws.model.check.HealthCheckName;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 
@@ -24,19 +23,15 @@ public record Diagnosis(ClusterVerdict verdict, List<Finding> findings, Map<Heal
         return of(input, List.of());
     }
 
-    /** For {@code status --wait}, to which a change that is under way is a problem, too. */
-    public static Diagnosis ofWait(HealthCheckInput input) {
-        return of(input, UnfinishedChangeChecks.changes(input.seen(), input.policy()));
-    }
-
-    private static Diagnosis of(HealthCheckInput input, List<String> changes) {
-        FindingCollector found = FindingCollector.in(Optional.of(input.seen()));
-        HealthChecks.run(input, found);
+    /** To {@code status --wait}, the changes that are under way are a problem, too. */
+    public static Diagnosis of(HealthCheckInput input, List<String> changes) {
+        FindingCollector found = HealthChecks.run(input);
         if (!changes.isEmpty()) {
             found.add(
                     Kind.GROUP_CHANGING,
                     "the group is still changing: " + String.join(", and ", changes),
-                    Fix.of("wait longer. To see the next step, run on that node", EtcdAwsCommand.PLAN));
+                    Fix.of("wait longer. To see the next step, run on that node", EtcdAwsCommand.PLAN)
+                            .at(Fix.Machine.ONE));
         }
         found.all().replaceAll(it -> input.isMember() ? it : fromElsewhere(it));
         return found.diagnose(ClusterVerdict.of(input.seen()), List.of());

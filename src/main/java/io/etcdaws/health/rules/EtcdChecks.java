@@ -5,6 +5,7 @@ import io.etcdaws.membership.rules.advice.ClientPortFailures;
 import io.etcdaws.membership.rules.advice.MissingQuorumAdvice;
 import io.etcdaws.membership.rules.advice.NodeFaultAdvice;
 import io.etcdaws.membership.rules.advice.UnfinishedRestore;
+import io.etcdaws.membership.rules.settings.SmallerQuota;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.FoundClusters;
 import io.etcdaws.model.Observation;
@@ -16,6 +17,7 @@ import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.ManualPage;
 import io.etcdaws.model.aws.Instance;
+import io.etcdaws.model.check.Condition;
 import io.etcdaws.model.check.Condition.Kind;
 import io.etcdaws.model.check.HealthCheckName;
 import io.etcdaws.model.etcd.DatabaseStatus;
@@ -43,6 +45,20 @@ record EtcdChecks(HealthCheckInput input, Observation seen, Metrics metrics, Fin
         } else {
             versions();
             database();
+        }
+        seen.clusters().withQuorum().flatMap(SmallerQuota::in).ifPresent(this::compareQuotas);
+    }
+
+    /** The quotas also differ while an operator raises them. A condition reports the alarm. */
+    private void compareQuotas(SmallerQuota smaller) {
+        FindingCollector group = found.about(seen.group().name());
+        if (!smaller.explainsShortage()) {
+            group.add(Kind.QUOTAS_DIFFER, smaller.problem());
+        } else if (!smaller.view().noSpace()) {
+            group.add(
+                    Kind.QUOTAS_DIFFER,
+                    smaller.problem().after("etcd will soon refuse writes, because "),
+                    Condition.Rank.CAUSE);
         }
     }
 
@@ -120,8 +136,9 @@ record EtcdChecks(HealthCheckInput input, Observation seen, Metrics metrics, Fin
                 && seen.dataDirectory().isEmpty()
                 && seen.peers().values().stream().allMatch(NotServing.class::isInstance)) {
             return Fix.of(
-                    "this node has no data, and etcd runs on no other node. Unless one of them has its data, restore the cluster on one node",
-                    EtcdAwsCommand.RESTORE_LATEST);
+                            "this node has no data, and etcd runs on no other node. Unless one of them has its data, restore the cluster on one node",
+                            EtcdAwsCommand.RESTORE_LATEST)
+                    .at(Fix.Machine.ONE);
         }
         String step = seen.peers(NotServing.class).findAny().isPresent() ? "start etcd on" : "correct the problems of";
         return Fix.of(
@@ -187,7 +204,8 @@ record EtcdChecks(HealthCheckInput input, Observation seen, Metrics metrics, Fin
                                             .toList(),
                                     "unless a client compacts, keep one hour of history. In a stack, add the variable of this command to its settings. Otherwise add it to the launch template, and set it as root",
                                     EtcdAwsCommand.COMPACT_HOURLY)
-                            .then("then restart etcd, on one node at a time", EtcdAwsCommand.RESTART_ETCD));
+                            .then("then restart etcd, on one node at a time", EtcdAwsCommand.RESTART_ETCD)
+                            .at(Fix.Machine.EACH));
         }
         found.pass(HealthCheckName.DATABASE, size);
     }

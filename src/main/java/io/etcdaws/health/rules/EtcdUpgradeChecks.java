@@ -26,10 +26,6 @@ public record EtcdUpgradeChecks(HealthCheckInput.Upgrade upgrade, EtcdVersion ta
     /** The patch level that a version needs before it is upgraded. */
     private static final Map<EtcdVersion, Integer> READY = Map.of(new EtcdVersion(3, 5), 32, new EtcdVersion(3, 6), 11);
 
-    EtcdUpgradeChecks(HealthCheckInput.Upgrade upgrade, FindingCollector found) {
-        this(upgrade, upgrade.target(), found);
-    }
-
     void run(Observation seen) {
         seen.etcdVersions().forEach(this::checkVersion);
         checkOptions(upgrade.options());

@@ -26,7 +26,9 @@ final class FindingCauses {
 
     private static final Set<Kind> ANY = Set.of(Kind.values());
     private static final Set<Kind> OUTAGES = on(HealthCheckName.CLUSTER, HealthCheckName.NODES);
-    private static final Set<Kind> NOT_RUNNING = Set.of(Kind.NOT_STARTED, Kind.NOT_JOINED, Kind.RULE_WAITS);
+    private static final Set<Kind> NOT_RUNNING =
+            Set.of(Kind.ETCD_STOPPED, Kind.NOT_STARTED, Kind.NOT_JOINED, Kind.RULE_WAITS);
+    private static final Set<Kind> UNREACHED = Set.of(Kind.UNREACHED_MEMBER, Kind.INBOUND_BLOCKED);
     private static final Set<Kind> OF_MEMBERS =
             Set.of(Kind.ETCD_STOPPED, Kind.NO_ANSWER, Kind.CUT_OFF, Kind.STALE_MEMBER, Kind.LEARNER_WAITS);
 
@@ -47,7 +49,6 @@ final class FindingCauses {
             new Row(Set.of(Kind.ETCD_FAILS, Kind.ETCD_EXITS), Set.of(Kind.CLUSTER_DOWN, Kind.NO_CLUSTER)),
             // Without a cluster that serves, a start of etcd may never succeed.
             new Row(Set.of(Kind.RESTORE_UNFINISHED, Kind.NO_QUORUM, Kind.CLUSTER_LOST), NOT_RUNNING),
-            new Row(Set.of(Kind.RESTORE_UNFINISHED, Kind.NO_QUORUM, Kind.CLUSTER_LOST), Set.of(Kind.ETCD_STOPPED)),
             new Row(Set.of(Kind.NO_CLUSTER, Kind.CLUSTER_UNSEEN), Set.of(Kind.ETCD_STOPPED, Kind.RULE_WAITS)),
             // No node joins while a member is down, or has yet to get its vote.
             new Row(OF_MEMBERS, Set.of(Kind.NOT_JOINED)),
@@ -56,8 +57,9 @@ final class FindingCauses {
             new Row(Set.of(Kind.HARMFUL_SETTING), Set.of(Kind.NOT_STARTED, Kind.NOT_JOINED), Finding::hasSubjectOf),
             new Row(Set.of(Kind.RULE_REFUSES), Set.of(Kind.HARMFUL_SETTING), Finding::hasFixOf),
             new Row(Set.of(Kind.ROUND_FAILED), Set.of(Kind.NOT_JOINED), Finding::hasSubjectOf),
-            new Row(Set.of(Kind.UNREACHED_MEMBER), OF_MEMBERS, Finding::hasSubjectOf),
-            new Row(Set.of(Kind.UNREACHED_MEMBER), Set.of(Kind.NO_CONNECTION), Finding::hasSubjectOf),
+            new Row(Set.of(Kind.UNREACHED_MEMBER), Set.of(Kind.INBOUND_BLOCKED), Finding::hasSubjectOf),
+            new Row(UNREACHED, OF_MEMBERS, Finding::hasSubjectOf),
+            new Row(UNREACHED, Set.of(Kind.NO_CONNECTION), Finding::hasSubjectOf),
             new Row(OUTAGES, Set.of(Kind.VOTERS_MISSING)),
             new Row(on(HealthCheckName.GROUP), Set.of(Kind.VOTERS_MISSING)),
             new Row(ANY, ANY, FindingCauses::isSymptom));

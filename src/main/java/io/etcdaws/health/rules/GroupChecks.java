@@ -109,8 +109,9 @@ record GroupChecks(HealthCheckInput input, ScalingGroup group, Facts facts, Find
     private Fix toGetTag() {
         if (!input.isMember()) {
             return Fix.of(
-                    "periodic mode on a member writes the tag. To see why it has not, run there",
-                    EtcdAwsCommand.DOCTOR);
+                            "periodic mode on a member writes the tag. To see why it has not, run there",
+                            EtcdAwsCommand.DOCTOR)
+                    .at(Fix.Machine.ONE);
         }
         return Fix.of(
                 facts.periodic().runs()

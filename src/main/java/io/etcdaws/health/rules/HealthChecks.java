@@ -16,7 +16,6 @@ import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.model.etcd.SnapshotId;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
@@ -119,15 +118,9 @@ public final class HealthChecks {
 
     private HealthChecks() {}
 
-    /** Returns the findings before they are related, for the page, which adds newer ones. */
-    public static List<Finding> find(HealthCheckInput input) {
-        FindingCollector found = FindingCollector.in(Optional.of(input.seen()));
-        run(input, found);
-        return found.all();
-    }
-
     /** Runs all checks. Findings of one rank on one line keep this order. */
-    static void run(HealthCheckInput input, FindingCollector found) {
+    public static FindingCollector run(HealthCheckInput input) {
+        FindingCollector found = FindingCollector.in(Optional.of(input.seen()));
         new GroupChecks(input, found).run();
         NodeChecks nodes = NodeChecks.of(input, found);
         nodes.run();
@@ -138,12 +131,13 @@ public final class HealthChecks {
         new MachineChecks(input, found).run();
         new BackupChecks(input, found).run();
         input.facts().periodic().check(found);
-        EtcdSettingsChecks.run(input, found);
+
         SameDataCheck.run(input, found);
         input.doctor().ifPresent(doctor -> {
             doctor.v2Keys().ifPresent(it -> found.add(Kind.V2_KEYS, it));
             doctor.installed().ifPresent(it -> new InstalledEtcdChecks(input.seen(), it, found).run());
-            doctor.upgrade().ifPresent(it -> new EtcdUpgradeChecks(it, found).run(input.seen()));
+            doctor.upgrade().ifPresent(it -> new EtcdUpgradeChecks(it, it.target(), found).run(input.seen()));
         });
+        return found;
     }
 }

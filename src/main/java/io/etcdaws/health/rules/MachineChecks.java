@@ -3,6 +3,7 @@ package io.etcdaws.health.rules;
 import io.etcdaws.health.rules.HealthChecks.Machine;
 import io.etcdaws.membership.rules.ConditionDetector;
 import io.etcdaws.membership.rules.StartWithOwnDataRules;
+import io.etcdaws.membership.rules.settings.HarmfulStartRules;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.ObservationText;
@@ -19,9 +20,10 @@ import io.etcdaws.model.check.Condition.Rank;
 import io.etcdaws.model.check.HealthCheckName;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 
-/** Checks this machine's certificates, clock, disk, data and proxy. */
+/** Checks this machine's certificates, clock, disk, data, settings and proxy. */
 record MachineChecks(HealthCheckInput input, Observation seen, Machine machine, FindingCollector found) {
 
     private static final Duration MOST_CLOCK_OFF = Duration.ofSeconds(5);
@@ -46,7 +48,20 @@ record MachineChecks(HealthCheckInput input, Observation seen, Machine machine, 
             clock();
             disk();
             data();
+            settings();
         }
+    }
+
+    /** A setting that needs an operator is a condition. */
+    private void settings() {
+        List<String> remarks = new HarmfulStartRules(seen, input.policy())
+                .find().stream().map(it -> it.problem().text()).toList();
+        String doubt = seen.files().nextStart().options().complete() ? "" : ", as far as this command can read them";
+        found.pass(
+                HealthCheckName.SETTINGS,
+                remarks.isEmpty()
+                        ? "etcd's settings fit the cluster" + doubt
+                        : "etcd can start, but " + String.join("; ", remarks));
     }
 
     private void checkExpiry(String file, Instant expiry) {
@@ -71,6 +86,7 @@ record MachineChecks(HealthCheckInput input, Observation seen, Machine machine, 
                         Kind.CLOCK_OFF,
                         "this node's clock differs by " + ObservationText.duration(off) + " from another node's",
                         Fix.of("start a time service on all nodes", ExternalCommand.START_TIME_SERVICE)
+                                .at(Fix.Machine.EACH)
                                 .then("if it runs, check that it reaches its time server")));
         if (machine.clockOff().isEmpty() && seen.otherInstances().anyMatch(Instance::expected)) {
             found.needsEtcd(HealthCheckName.CLOCK);

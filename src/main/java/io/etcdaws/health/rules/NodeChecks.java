@@ -7,6 +7,7 @@ import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.Observation;
+import io.etcdaws.model.OwnMemberFinder;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeerState.NotServing;
 import io.etcdaws.model.PeerState.Serving;
@@ -60,7 +61,7 @@ public record NodeChecks(
         seen.shouldRunEtcd().stream().filter(it -> !newcomers.contains(it)).forEach(it -> check(it, false));
         view.ifPresent(it -> new UnfinishedChangeChecks(it, seen, this).run());
         newcomers.forEach(it -> check(it, true));
-        seen.shouldRunEtcd().forEach(this::checkConnections);
+        seen.clusters().view().ifPresent(it -> it.members().forEach(member -> checkConnections(member, it)));
         found.pass(HealthCheckName.NODES, "etcd on each node answers this one, and is connected to the others");
     }
 
@@ -116,25 +117,43 @@ public record NodeChecks(
         return state instanceof Serving ? "is not connected to a quorum" : state.describe();
     }
 
-    /** Finds the members that run, but to which this instance has no connection. */
-    private void checkConnections(Instance instance) {
-        if (seen.etcdOn(instance).orElse(null) instanceof Serving one) {
-            one.members().stream()
-                    .filter(other -> !other.id().equals(one.self())
-                            && seen.addressOf(other, one.cluster()).isPresent())
-                    .filter(other -> !connections
-                            .getOrDefault(one.self(), Set.of(other.id()))
-                            .contains(other.id()))
-                    .forEach(other -> about(other)
-                            .add(
-                                    Kind.NO_CONNECTION,
-                                    instance.id() + " has no connection to " + other,
-                                    Fix.on(
-                                            instance.id(),
-                                            "see why in etcd's log. The peer URL of that member is "
-                                                    + other.peerUrls().get(0),
-                                            ExternalCommand.LOG_OF_ETCD)));
+    /** Finds the voters that have no connection to a member, although both run. */
+    private void checkConnections(Member member, ClusterView view) {
+        List<Instance> others = seen.shouldRunEtcd().stream()
+                .filter(it ->
+                        memberOn(it, view).filter(id -> !id.equals(member.id())).isPresent())
+                .toList();
+        List<Instance> cut = others.stream()
+                .filter(it -> view.stateOf(member) instanceof Serving
+                        && memberOn(it, view)
+                                .map(connections::get)
+                                .filter(ids -> !ids.contains(member.id()))
+                                .isPresent())
+                .toList();
+        for (Instance from : cut) {
+            Fix fix = Fix.on(
+                    from.id(),
+                    "see why in etcd's log. The peer URL of that member is "
+                            + member.peerUrls().get(0),
+                    ExternalCommand.LOG_OF_ETCD);
+            about(member).add(Kind.NO_CONNECTION, from.id() + " has no connection to " + member, fix);
         }
+        if (!cut.isEmpty() && cut.equals(others) && view.healthy(member) && OwnMemberFinder.isHere(member, seen)) {
+            about(member)
+                    .add(
+                            Kind.INBOUND_BLOCKED,
+                            "this node reaches the other members, but none of them can connect to "
+                                    + member.peerUrls().get(0),
+                            Fix.of(
+                                    "let them connect to etcd's ports on this node. Check the firewall of its AMI, and its security group"));
+        }
+    }
+
+    private Optional<MemberId> memberOn(Instance instance, ClusterView view) {
+        return view.servingAmong(seen.etcdOn(instance).stream().toList())
+                .filter(it -> !it.learner())
+                .map(Serving::self)
+                .findFirst();
     }
 
     FindingCollector about(Member member) {
@@ -159,7 +178,8 @@ public record NodeChecks(
                                         ? "waiting does not help, because "
                                                 + it.reason().why() + ": "
                                         : wait + ". If this lasts: "))
-                .orElseGet(() -> Fix.of(wait + ". To see the next step, run on a node", EtcdAwsCommand.PLAN));
+                .orElseGet(() -> Fix.of(wait + ". To see the next step, run on a node", EtcdAwsCommand.PLAN)
+                        .at(Fix.Machine.ONE));
     }
 
     private static boolean needsOperator(Decision decision) {

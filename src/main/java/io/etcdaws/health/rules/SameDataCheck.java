@@ -69,7 +69,8 @@ public final class SameDataCheck {
                     .forEach(it -> found.warn(
                             Kind.DATA_DIFFERS,
                             "the node of " + it + " has noted that its data differs from that of the majority",
-                            Fix.of("compare the members. Run on a member", EtcdAwsCommand.DOCTOR)));
+                            Fix.of("compare the members. Run on a member", EtcdAwsCommand.DOCTOR)
+                                    .at(Fix.Machine.ONE)));
             comparison.filter(any -> input.doctor().isPresent()).ifPresent(it -> requireAll(it, view.get(), found));
         }
     }

@@ -245,8 +245,9 @@ public final class ConditionDetector {
                             + " has no quorum, because members have new addresses: "
                             + String.join("; ", moved),
                     Fix.of(
-                            "give the instances their old private addresses. If you cannot, restore the cluster on one node",
-                            EtcdAwsCommand.RESTORE_LATEST));
+                                    "give the instances their old private addresses. If you cannot, restore the cluster on one node",
+                                    EtcdAwsCommand.RESTORE_LATEST)
+                            .at(Fix.Machine.ONE));
         }
     }
 
@@ -389,12 +390,11 @@ public final class ConditionDetector {
 
     /** Returns whether the group is complete and each instance has exactly one voter. */
     private boolean matchesGroup(ClusterView view) {
-        Set<InstanceId> expected = group.expected().stream().map(Instance::id).collect(Collectors.toSet());
-        Set<InstanceId> members = new HashSet<>();
-        view.voters().forEach(voter -> observation.instanceOf(voter).ifPresent(it -> members.add(it.id())));
-        return view.members().size() == members.size()
-                && members.equals(expected)
-                && expected.size() == group.desiredInstances();
+        int size = group.desiredInstances();
+        Set<Instance> held = view.voters().stream()
+                .flatMap(it -> observation.instanceOf(it).stream())
+                .collect(Collectors.toSet());
+        return view.members().size() == size && held.size() == size && held.equals(Set.copyOf(group.expected()));
     }
 
     private void checkTag(ClusterView view) {

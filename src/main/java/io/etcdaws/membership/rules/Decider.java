@@ -183,7 +183,10 @@ public final class Decider {
         String why = observation.isOwnEtcdSilent()
                 ? "this node is a member of the cluster, but no etcd answers here"
                 : RebuildMemberRules.describeStart(observation)
-                        .orElse("this node is a member of the cluster, so etcd continues with its data");
+                        .orElse(
+                                observation.dataDirectory().isUnknown()
+                                        ? "this node is a member of the cluster, but its data cannot be seen, and may be lost. In that case etcd exits: remove the member, and start etcd again, so that the node joins as a new one"
+                                        : "this node is a member of the cluster, so etcd continues with its data");
         return new WritePeersFile(
                 InitialClusterBuilder.toFormAgain(view, observation, policy),
                 Rule.CONTINUE_AS_MEMBER.because(why, "listed as " + own.details()));

@@ -262,7 +262,8 @@ public record FormClusterRules(Observation observation, DecisionPolicy policy) {
                 .restoreFrom()
                 .map(source -> Wait.untilSafe(
                         "the group's first restore",
-                        Fix.of("unless setup is still running, run on each node", EtcdAwsCommand.BOOTSTRAP),
+                        Fix.of("unless setup is still running, run on each node", EtcdAwsCommand.BOOTSTRAP)
+                                .at(Fix.Machine.EACH),
                         RULE.because("bootstrap.restore-from names " + source.url()
                                 + ", so the group forms no empty cluster")));
     }
@@ -304,7 +305,8 @@ public record FormClusterRules(Observation observation, DecisionPolicy policy) {
                 ? ""
                 : "start a node that has the cluster's data. If there is none, ";
         Fix repair = Fix.of(first + "restore a snapshot", EtcdAwsCommand.RESTORE_LATEST)
-                .then("only to give up the data, run on one node", EtcdAwsCommand.forceEmptyCluster(cluster));
+                .then("only to give up the data, run on one node", EtcdAwsCommand.forceEmptyCluster(cluster))
+                .at(Fix.Machine.ONE);
         return Wait.untilSafe(
                 "a member of cluster " + cluster,
                 observation.reachesNoOther()

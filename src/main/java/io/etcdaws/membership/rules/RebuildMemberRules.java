@@ -341,7 +341,8 @@ public final class RebuildMemberRules {
         return joins || leaves
                 ? Optional.of(new Problem(
                         "another node is joining or leaving",
-                        Fix.of("wait for that node. If it is stuck, run there", EtcdAwsCommand.DOCTOR)))
+                        Fix.of("wait for that node. If it is stuck, run there", EtcdAwsCommand.DOCTOR)
+                                .at(Fix.Machine.ONE)))
                 : Optional.empty();
     }
 }

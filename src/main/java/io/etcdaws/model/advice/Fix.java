@@ -3,6 +3,7 @@ package io.etcdaws.model.advice;
 import io.etcdaws.model.aws.InstanceId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
@@ -17,12 +18,28 @@ import org.jspecify.annotations.Nullable;
 public record Fix(List<Step> steps) {
     public static final Fix NONE = new Fix(List.of());
 
+    /** Where the command of a step runs. */
+    public enum Machine {
+        /** The machine that prints the advice. */
+        THIS,
+        /** The instances that the step names. */
+        NAMED,
+        /** One machine that the operator must choose, as the text says. */
+        ONE,
+        /** Each node, or each of those that the text describes. */
+        EACH
+    }
+
     /**
      * One or more sentences without the last period, and the command that they introduce.
      *
      * @param on the instances to run the command on, unless it is this one
      */
-    public record Step(ProblemText wording, Optional<ShellCommand> command, List<InstanceId> on) {
+    public record Step(ProblemText wording, Optional<ShellCommand> command, List<InstanceId> on, Machine machine) {
+        Step(ProblemText wording, Optional<ShellCommand> command, List<InstanceId> on) {
+            this(wording, command, on, on.isEmpty() ? Machine.THIS : Machine.NAMED);
+        }
+
         public String text() {
             return wording.toString();
         }
@@ -38,7 +55,9 @@ public record Fix(List<Step> steps) {
             String text,
             @Nullable String command,
             @Nullable List<String> words,
-            @Nullable String on) {}
+            @Nullable String on,
+            @Nullable String machine,
+            @Nullable Boolean losesData) {}
 
     public static Fix of(ProblemText wording) {
         return new Fix(List.of(new Step(wording, Optional.empty(), List.of())));
@@ -60,7 +79,7 @@ public record Fix(List<Step> steps) {
     /** The same for several instances. There are none for a member whose machine EC2 does not know. */
     public static Fix on(List<InstanceId> instances, String text, ShellCommand command) {
         return instances.isEmpty()
-                ? of(text + ". Run on that machine", command)
+                ? of(text + ". Run on that machine", command).at(Machine.ONE)
                 : new Fix(List.of(new Step(ProblemText.of(text), Optional.of(command), List.copyOf(instances))));
     }
 
@@ -70,18 +89,33 @@ public record Fix(List<Step> steps) {
 
     /** For machines that the operator must choose, such as "the other instance". */
     public static Fix on(String machines, String text, ServiceCommand command) {
-        return of(text + ". Run on " + machines, command.here());
+        return of(text + ". Run on " + machines, command.here()).at(Machine.ONE);
     }
 
     /** Reads what another process has shown. */
     public static Fix from(List<Shown> shown) {
-        return new Fix(shown.stream()
-                .map(it -> new Step(
-                        ProblemText.of(it.text()),
-                        Optional.ofNullable(it.words()).map(PlainShellCommand::new),
-                        Optional.ofNullable(it.on()).flatMap(InstanceId::fromName).stream()
-                                .toList()))
-                .toList());
+        return new Fix(shown.stream().map(Fix::from).toList());
+    }
+
+    private static Step from(Shown shown) {
+        Step step = new Step(
+                ProblemText.of(shown.text()),
+                Optional.ofNullable(shown.words()).map(PlainShellCommand::new),
+                Optional.ofNullable(shown.on()).flatMap(InstanceId::fromName).stream()
+                        .toList());
+        Machine machine = Stream.of(Machine.values())
+                .filter(it -> it.name().equalsIgnoreCase(shown.machine()))
+                .findFirst()
+                .orElse(step.machine());
+        return new Step(step.wording(), step.command(), step.on(), machine);
+    }
+
+    /** Tells programs where the last command runs. The text of its step must tell people. */
+    public Fix at(Machine machine) {
+        List<Step> all = new ArrayList<>(steps);
+        Step last = all.remove(all.size() - 1);
+        all.add(new Step(last.wording(), last.command(), last.on(), machine));
+        return new Fix(List.copyOf(all));
     }
 
     public Fix then(String text) {
@@ -113,7 +147,7 @@ public record Fix(List<Step> steps) {
     private Fix withFirstText(UnaryOperator<String> change) {
         List<Step> all = new ArrayList<>(steps);
         Step first = steps.get(0);
-        all.set(0, new Step(first.wording().withBeginning(change), first.command(), first.on()));
+        all.set(0, new Step(first.wording().withBeginning(change), first.command(), first.on(), first.machine()));
         return new Fix(List.copyOf(all));
     }
 
@@ -130,7 +164,7 @@ public record Fix(List<Step> steps) {
 
     public Fix withEachCommand(UnaryOperator<ShellCommand> change) {
         return new Fix(steps.stream()
-                .map(it -> new Step(it.wording(), it.command().map(change), it.on()))
+                .map(it -> new Step(it.wording(), it.command().map(change), it.on(), it.machine()))
                 .toList());
     }
 
@@ -138,7 +172,11 @@ public record Fix(List<Step> steps) {
     public Fix runningOn(String machines, Predicate<ShellCommand> which) {
         return new Fix(steps.stream()
                 .map(it -> it.on().isEmpty() && it.command().filter(which).isPresent()
-                        ? new Step(it.wording().plus(". Run on " + machines), it.command(), it.on())
+                        ? new Step(
+                                it.wording().plus(". Run on " + machines),
+                                it.command(),
+                                it.on(),
+                                it.machine() == Machine.EACH ? Machine.EACH : Machine.ONE)
                         : it)
                 .toList());
     }
@@ -146,7 +184,7 @@ public record Fix(List<Step> steps) {
     /** Drops a step that has no text left. */
     Fix reworded(UnaryOperator<ProblemText> change) {
         return new Fix(steps.stream()
-                .map(it -> new Step(change.apply(it.wording()), it.command(), it.on()))
+                .map(it -> new Step(change.apply(it.wording()), it.command(), it.on(), it.machine()))
                 .filter(it -> !it.text().isEmpty())
                 .toList());
     }
@@ -168,7 +206,9 @@ public record Fix(List<Step> steps) {
                         at == 0 ? step.text() : "Do the same",
                         step.command().map(ShellCommand::line).orElse(null),
                         step.command().map(ShellCommand::words).orElse(null),
-                        step.on().isEmpty() ? null : step.on().get(at).toString()));
+                        step.on().isEmpty() ? null : step.on().get(at).toString(),
+                        step.command().isEmpty() ? null : step.machine().name().toLowerCase(Locale.ROOT),
+                        step.command().map(DestructiveCommands::losesData).orElse(null)));
             }
         }
         return List.copyOf(shown);

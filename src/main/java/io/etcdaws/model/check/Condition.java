@@ -111,6 +111,7 @@ public record Condition(Kind kind, Optional<String> subject, Problem problem) {
         NO_ANSWER(HealthCheckName.NODES, Source.DIAGNOSIS, Rank.FAULT),
         CUT_OFF(HealthCheckName.NODES, Source.DIAGNOSIS, Rank.FAULT),
         NO_CONNECTION(HealthCheckName.NODES, Source.DIAGNOSIS, Rank.FAULT),
+        INBOUND_BLOCKED(HealthCheckName.NODES, Source.DIAGNOSIS, Rank.CAUSE),
         STALE_MEMBER(HealthCheckName.NODES, Source.DIAGNOSIS, Rank.FAULT),
         LEARNER_WAITS(HealthCheckName.CLUSTER, Source.DIAGNOSIS, Rank.FAULT),
         ROOT_VOLUME_HELD(HealthCheckName.CLUSTER, Source.DIAGNOSIS, Rank.FAULT),

@@ -25,6 +25,10 @@ public final class EtcdExitErrorParser {
     private static final Pattern OF_CLIENT = Pattern.compile(
             "\\brequest \"|\"(?:request|request content|user|user-name)\":|authentication request| [EW] \\| auth: ");
 
+    /** What etcd logs first in each run. */
+    private static final Pattern START =
+            Pattern.compile("\"msg\":\"Running: \"|recognized and used environment variable|etcdmain: etcd Version: ");
+
     private static final Pattern SHADOWED = Pattern.compile("conflicting environment variable.*?\\b(ETCD_[A-Z0-9_]+)");
 
     private EtcdExitErrorParser() {}
@@ -53,6 +57,19 @@ public final class EtcdExitErrorParser {
                 .max()
                 .orElse(0);
         return lines.stream().skip(served);
+    }
+
+    /** Returns the lines from the beginning of the run that has last exited with an error, or else of the present run. */
+    static List<String> ofLastRun(List<String> lines) {
+        int end = IntStream.range(0, lines.size())
+                .filter(at -> errorIn(lines.get(at)).isPresent())
+                .max()
+                .orElse(lines.size());
+        int start = IntStream.range(0, end)
+                .filter(at -> START.matcher(lines.get(at)).find())
+                .max()
+                .orElse(0);
+        return lines.subList(start, lines.size());
     }
 
     /** Makes etcd's text short, and harmless for a terminal. Others can choose parts of it. */

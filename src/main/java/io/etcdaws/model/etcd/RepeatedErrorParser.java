@@ -8,8 +8,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Finds the error that etcd's log repeats. It knows no cause: it only knows which lines say nothing about one. */
 public final class RepeatedErrorParser {
@@ -77,22 +80,34 @@ public final class RepeatedErrorParser {
         }
     }
 
-    /** Returns the most telling error since etcd last began to serve. Errors that differ only in their numbers count as one. */
+    /** Returns the most telling error since etcd last began to serve, unless a restart has ended it. Errors that differ only in their numbers count as one. */
     public static Optional<String> in(List<String> lines) {
         Optional<String> exit = EtcdExitErrorParser.in(lines);
         Map<String, Repeated> errors = new LinkedHashMap<>();
-        EtcdExitErrorParser.sinceServing(lines)
-                .flatMap(line -> errorIn(line).stream())
-                .filter(SYMPTOM.asPredicate().negate())
-                .map(EtcdExitErrorParser::asQuote)
+        Set<String> ofLastRun = errorsIn(EtcdExitErrorParser.ofLastRun(lines))
+                .map(RepeatedErrorParser::withoutNumbers)
+                .collect(Collectors.toSet());
+        errorsIn(lines)
+                .filter(text -> ofLastRun.contains(withoutNumbers(text)))
                 .forEach(text -> errors.merge(
-                        NUMBER.matcher(text).replaceAll("0"),
+                        withoutNumbers(text),
                         new Repeated(text, 1),
                         (earlier, later) -> new Repeated(later.latest, earlier.times + 1)));
         return errors.values().stream()
                 .filter(it -> it.times > 1 && exit.stream().noneMatch(error -> error.contains(lastPartOf(it.latest))))
                 .max(MOST_TELLING)
                 .map(Repeated::latest);
+    }
+
+    private static Stream<String> errorsIn(List<String> lines) {
+        return EtcdExitErrorParser.sinceServing(lines)
+                .flatMap(line -> errorIn(line).stream())
+                .filter(SYMPTOM.asPredicate().negate())
+                .map(EtcdExitErrorParser::asQuote);
+    }
+
+    private static String withoutNumbers(String error) {
+        return NUMBER.matcher(error).replaceAll("0");
     }
 
     /** Go puts the cause at the end of an error. */

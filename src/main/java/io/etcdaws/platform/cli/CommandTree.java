@@ -17,8 +17,15 @@ import java.util.stream.Stream;
  * @param topics only created if they are needed, so that the root starts fast
  */
 public record CommandTree(Command root, Supplier<List<Topic>> topics) {
+    /** The heading of the commands that no operator types. The help only names them. */
+    public static final String INTERNAL = "Used by units and scripts";
+
     /** Commands that the help lists under one heading. */
-    public record Topic(String heading, List<Command> commands) {}
+    public record Topic(String heading, List<Command> commands) {
+        public boolean isInternal() {
+            return heading.equals(INTERNAL);
+        }
+    }
 
     /** The root first. */
     public List<Command> all() {

@@ -5,6 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import picocli.CommandLine;
 import picocli.CommandLine.Help.Ansi;
 import picocli.CommandLine.Model.CommandSpec;
@@ -54,7 +55,10 @@ public final class HelpFormatter {
                     .forEach((word, child) -> rows.put(
                             word + " ".repeat(width - word.length()),
                             child.usage().summary()));
-            if (!rows.isEmpty()) {
+            if (!rows.isEmpty() && topic.isInternal()) {
+                text.append("\n" + topic.heading() + ":\n  "
+                        + rows.keySet().stream().map(String::strip).collect(Collectors.joining(", ")) + "\n");
+            } else if (!rows.isEmpty()) {
                 text.append("\n" + (parent.usage().name().isEmpty() ? topic.heading() : "Commands") + ":\n"
                         + help.createTextTable(rows));
             }

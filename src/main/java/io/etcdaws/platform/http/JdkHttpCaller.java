@@ -6,6 +6,7 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
+import java.io.Reader;
 import java.net.HttpURLConnection;
 import java.net.Proxy;
 import java.net.URI;
@@ -18,11 +19,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
 
 /** Calls etcd or etcd-aws with the JDK's client, which needs neither actors nor settings. Each call has its own connection, without a proxy. */
 public final class JdkHttpCaller {
     private static final Duration TIME_FOR_PAGE = Duration.ofSeconds(5);
     private static final int TIMEOUT_MILLIS = 10_000;
+    private static final int LONGEST_LINE = 64 * SizeLimitedReader.KIB;
     private static final int LIMIT_BYTES = 8 * SizeLimitedReader.MIB;
 
     /** The certificate is the one that the server has presented. */
@@ -104,13 +107,28 @@ public final class JdkHttpCaller {
     }
 
     private static String readLines(InputStream body, Predicate<String> needed) throws IOException {
-        BufferedReader lines = new BufferedReader(new InputStreamReader(body, StandardCharsets.UTF_8));
+        Reader text = new BufferedReader(new InputStreamReader(body, StandardCharsets.UTF_8));
         StringBuilder kept = new StringBuilder();
-        for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+        for (String line = readLine(text); line != null; line = readLine(text)) {
             if (needed.test(line) && kept.append(line).append('\n').length() > LIMIT_BYTES) {
                 throw new IOException("the answer is larger than " + SizeLimitedReader.describe(LIMIT_BYTES));
             }
         }
         return kept.toString();
+    }
+
+    /** {@link BufferedReader#readLine} has no limit. */
+    private static @Nullable String readLine(Reader text) throws IOException {
+        StringBuilder line = new StringBuilder();
+        for (int next = text.read(); next != '\n'; next = text.read()) {
+            if (next < 0) {
+                return line.isEmpty() ? null : line.toString();
+            }
+            if (line.append((char) next).length() > LONGEST_LINE) {
+                throw new IOException(
+                        "a line of the answer is longer than the limit of " + SizeLimitedReader.describe(LONGEST_LINE));
+            }
+        }
+        return line.toString();
     }
 }

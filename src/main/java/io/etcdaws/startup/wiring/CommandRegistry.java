@@ -57,20 +57,16 @@ public final class CommandRegistry {
                                 new PlanCommand(),
                                 new HistoryCommand(),
                                 new UsageCommand(),
-                                new EndpointsCommand(),
-                                new DataIdCommand())),
+                                new EndpointsCommand())),
                 new Topic("Back up and restore", forBackups()),
                 new Topic("Maintain", forMaintenance()),
                 new Topic(
                         "Install",
                         List.of(
                                 new SetupCommand(LocalSetupHost::open, AwsTakeOverCluster::connect),
-                                new ForDeployCommand(),
                                 new IamPolicyCommand(),
-                                new SandboxCommand(EtcdVersion::isSafeToDefragment),
-                                new ManualCommand(),
-                                new CompletionCommand())),
-                new Topic("Used by units", List.of(new MetricsCommand(), new SendAuditLogCommand())));
+                                new SandboxCommand(EtcdVersion::isSafeToDefragment))),
+                new Topic(CommandTree.INTERNAL, forUnitsAndScripts()));
     }
 
     private static List<Command> forBackups() {
@@ -88,11 +84,28 @@ public final class CommandRegistry {
                 new UndoCommand());
     }
 
+    private static List<Command> forUnitsAndScripts() {
+        return Stream.<Command>concat(
+                        Stream.of(
+                                new MetricsCommand(),
+                                new SendAuditLogCommand(),
+                                new DataIdCommand(),
+                                new ForDeployCommand(),
+                                new ManualCommand(),
+                                new CompletionCommand()),
+                        CertificateCommands.all().stream().filter(CommandRegistry::isInternal))
+                .toList();
+    }
+
+    private static boolean isInternal(Command ofCertificates) {
+        return ofCertificates.usage().name().matches("certificates (refresh|restart-etcd|restrict|offer|check)");
+    }
+
     private static List<Command> forMaintenance() {
         return Stream.<Command>concat(
                         Stream.of(
                                 new PauseCommand(), new ResumeCommand(), new DefragCommand(), new RestartEtcdCommand()),
-                        CertificateCommands.all().stream())
+                        CertificateCommands.all().stream().filter(it -> !isInternal(it)))
                 .toList();
     }
 }

@@ -194,8 +194,8 @@ final class PeriodicAssembly implements JobRegistry.Reports {
                     (snapshots, newest) -> recording);
             return Threads.start(
                             "page-checks",
-                            () -> HealthChecks.find(
-                                    collector.collect(seen, PeriodicModeState.running(Optional.empty()))))
+                            () -> HealthChecks.run(collector.collect(seen, PeriodicModeState.running(Optional.empty())))
+                                    .all())
                     .result();
         });
         return new ActorAssembly(

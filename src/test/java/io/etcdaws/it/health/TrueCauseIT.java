@@ -7,11 +7,17 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.etcdaws.it.EtcdGateway;
+import io.etcdaws.it.Firewall;
 import io.etcdaws.it.LabGroup;
 import io.etcdaws.it.LabNode;
 import io.etcdaws.it.Processes;
+import io.etcdaws.it.Rebuilds;
+import io.etcdaws.it.Tools;
 import io.etcdaws.it.WholeProgramTest;
+import io.etcdaws.it.WrongValue;
 import io.etcdaws.model.tag.OperatorPause;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -95,6 +101,90 @@ class TrueCauseIT extends WholeProgramTest {
                                     .getAsJsonObject()),
                             shown);
                 });
+    }
+
+    @Test
+    void aGoodNodeNamesTheMemberThatDiffers() {
+        LabGroup group = groupOf(3).serving();
+        WrongValue.writeRight(group.node(0));
+        WrongValue.plant(group.node(2));
+
+        assertBegins(patient(group.node(0)), "the data of " + group.node(2).id() + " differs", "rebuilds its member");
+    }
+
+    @Test
+    void aWrongValueOfAnOptionIsQuotedOnceAndNoErrorFromBeforeTheRestart() {
+        LabGroup group = groupOf(3);
+        LabNode node = patient(group.node(0));
+        Rebuilds.showEtcdLog(node);
+        group.serving().node(2).killEtcd();
+        Awaitility.await("an error about the peer")
+                .until(() -> Files.readAllLines(Path.of(node.variable("ETCD_AWS_ETCD_LOG_FILE"))).stream()
+                                .filter(it -> it.contains("prober detected"))
+                                .count()
+                        > 1);
+        node.killEtcd();
+        group.node(2).startEtcd();
+        node.with("ETCD_SNAPSHOT_COUNT", "10k").decideAndStartEtcd();
+
+        String status = Awaitility.await("the error")
+                .until(() -> node.run("status").stdout(), it -> it.contains("ETCD_SNAPSHOT_COUNT"));
+
+        assertEquals(1, status.lines().filter(it -> it.contains("10k")).count(), status);
+        assertFalse(status.contains("log repeats"), status);
+    }
+
+    @Test
+    void aMemberThatHasLostItsUnseenDataJoinsAgainAsAdvised() {
+        LabGroup group = groupOf(3).serving();
+        LabNode node = group.node(2).with("ETCD_AWS_ETCD_PROBE_TIMEOUT", "4s");
+        node.killEtcd();
+        node.wipeData();
+        LabGroup.awaitHealthy(List.of(group.node(0), group.node(1)));
+
+        String advice =
+                assertBegins(node, node.id() + " does not run etcd, and its data may be lost", "etcdctl member remove");
+        group.node(0)
+                .etcdctlUntilAccepted("member", "remove", advice.replaceFirst("(?s).*member remove (\\w+).*", "$1"));
+        node.decideAndStartEtcd();
+
+        Awaitility.await("the new member")
+                .until(() -> node.etcdctl("endpoint", "status").exitCode() == 0);
+    }
+
+    @Test
+    void aHistoryThatNobodyCompactsIsAWarningUntilItIsCompacted() {
+        LabNode node = patient(groupOf(1, Tools.Etcd.CURRENT, "--quota-backend-bytes=20000000")
+                .serving()
+                .node(0));
+        for (int write = 0; write < 120; write++) {
+            assertTrue(EtcdGateway.put(node, "key", new byte[60_000], Duration.ofSeconds(10)));
+        }
+        Awaitility.await("the warning").until(() -> node.run("status").stdout().contains("no compaction is seen"));
+
+        node.etcdctlUntilAccepted("compact", "100", "--physical");
+
+        assertFalse(node.run("status").stdout().contains("no compaction is seen"));
+    }
+
+    /** No rule holds this voter back, so only the members' connections show the firewall. */
+    @Test
+    void aNewNodeThatNobodyReachesBeginsWithItsFirewall() {
+        LabGroup group = groupOf(3);
+        group.nodes().forEach(LabNode::behindFirewall);
+        group.serving().cloud().setDesired(4);
+        LabNode node = patient(group.launch().behindFirewall());
+        Firewall.cut(node, Firewall.Cut.INBOUND);
+        try {
+            node.with("ETCD_AWS_MEMBERSHIP_JOIN_AS", "voter").decideAndStartEtcd();
+
+            Awaitility.await("the cause")
+                    .atMost(Duration.ofSeconds(45))
+                    .untilAsserted(
+                            () -> assertBegins(node, "this node reaches the other members, but none", "firewall"));
+        } finally {
+            Firewall.heal(node);
+        }
     }
 
     private static void pause(LabGroup group) {

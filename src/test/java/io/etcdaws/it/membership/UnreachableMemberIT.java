@@ -49,7 +49,7 @@ class UnreachableMemberIT extends WholeProgramTest {
             assertEquals(listedAs, LabGroup.members(live.group().node(0)).get(node.peerUrl()));
             assertEquals("Pending:Wait", live.lifecycle(node));
             Result status = node.run("status");
-            assertTrue(status.stdout().contains(UNREACHED + " " + node.id()), status::toString);
+            assertTrue(status.stdout().contains("Cause: " + UNREACHED + " " + node.id()), status::toString);
         } finally {
             Firewall.heal(node);
         }

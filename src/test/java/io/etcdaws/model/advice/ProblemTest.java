@@ -3,7 +3,9 @@ package io.etcdaws.model.advice;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.etcdaws.model.aws.InstanceId;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class ProblemTest {
@@ -41,8 +43,48 @@ class ProblemTest {
     void anotherProcessReadsTheSameStepsThatWereShown() {
         assertEquals(FIX, Fix.from(FIX.shown()));
         assertEquals(
-                new Fix.Shown("If it exits, delete the note", "rm '/a b'", List.of("rm", "/a b"), "i-00000002"),
+                new Fix.Shown(
+                        "If it exits, delete the note",
+                        "rm '/a b'",
+                        List.of("rm", "/a b"),
+                        "i-00000002",
+                        "named",
+                        true),
                 FIX.shown().get(2));
+    }
+
+    @Test
+    void eachCommandHasItsMachineAlsoAfterAnotherProcessHasReadIt() {
+        Fix fix = Fix.of("look", EtcdAwsCommand.STATUS)
+                .then("on each node, run", EtcdAwsCommand.BOOTSTRAP)
+                .at(Fix.Machine.EACH)
+                .then(Fix.on("the other instance", "stop it", ExternalCommand.STOP_ETCD))
+                .then("wait")
+                .after("first ");
+
+        assertEquals(
+                Arrays.asList("this", "each", "one", null),
+                Fix.from(fix.shown()).shown().stream().map(Fix.Shown::machine).toList());
+    }
+
+    @Test
+    void eachCommandSaysWhetherItLosesData() {
+        Map<ShellCommand, Boolean> commands = Map.ofEntries(
+                Map.entry(EtcdAwsCommand.RESTORE_LATEST, false),
+                Map.entry(EtcdAwsCommand.withConfiguration(EtcdAwsCommand.RESTORE_LATEST, "/a.conf"), false),
+                Map.entry(EtcdAwsCommand.asDryRun(EtcdAwsCommand.RESTORE_WHAT_IS_LEFT), false),
+                Map.entry(EtcdAwsCommand.DEFRAG, false),
+                Map.entry(ExternalCommand.delete("/etc/sysconfig/etcd-peers.periodic"), false),
+                Map.entry(ExternalCommand.delete("/etc/sysconfig/etcd-peers.entries"), true),
+                Map.entry(EtcdAwsCommand.RESTORE_WHAT_IS_LEFT, true),
+                Map.entry(EtcdAwsCommand.restoreLatest(true, false), true),
+                Map.entry(EtcdAwsCommand.replaceWithFile("/a.db"), true),
+                Map.entry(EtcdAwsCommand.forceEmptyCluster("c1"), true),
+                Map.entry(ExternalCommand.COMPACT, true),
+                Map.entry(ExternalCommand.replaceInstance(new InstanceId("i-00000002")), true));
+
+        commands.forEach((command, loses) ->
+                assertEquals(loses, Fix.of("run", command).shown().get(0).losesData(), command::line));
     }
 
     @Test

@@ -36,6 +36,16 @@ class RepeatedErrorParserTest {
     }
 
     @Test
+    void anErrorFromBeforeTheRestartCountsOnlyIfItHasComeBack() {
+        String start = "{\"level\":\"info\",\"msg\":\"Running: \",\"args\":[\"etcd\"]}";
+        String exit = warning("failed to verify flags", "invalid value for ETCD_SNAPSHOT_COUNT");
+
+        assertEquals(Optional.empty(), in(REFUSED, REFUSED, start, exit));
+        assertEquals(Optional.empty(), in(REFUSED, REFUSED, start));
+        assertEquals(Optional.of(FULL_TEXT), in(start, FULL, exit, start, FULL, exit, start));
+    }
+
+    @Test
     void symptomsAndPeersThatAreDownDoNotHideTheCause() {
         String symptom = warning("failed to publish local member to cluster through raft", "context deadline exceeded");
         String stranger = warning("rejected connection on peer endpoint", "remote error: tls: bad certificate");

@@ -12,6 +12,16 @@ class JdkHttpCallerTest {
     private final ScriptedServer server = ScriptedServer.start();
 
     @Test
+    void aLineThatIsTooLongEndsTheRead() {
+        server.on("GET /metrics", ScriptedServer.text("x".repeat(64 * 1024 + 1) + "\nneeded 1\n"));
+
+        assertEquals(
+                Optional.empty(),
+                JdkHttpCaller.fetchLines(server.url() + "/metrics", line -> line.startsWith("needed"))
+                        .join());
+    }
+
+    @Test
     void linesThatAreNotNeededDoNotCountForTheLimit() {
         server.on("GET /metrics", ScriptedServer.text(("x".repeat(1023) + "\n").repeat(9_000) + "needed 1\n"));
         String url = server.url() + "/metrics";

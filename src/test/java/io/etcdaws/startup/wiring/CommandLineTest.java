@@ -160,13 +160,16 @@ final class CommandLineTest {
                         "Back up and restore:",
                         "Maintain:",
                         "Install:",
-                        "Used by units:",
+                        "Used by units and scripts:",
                         "Options:",
                         "Examples:"),
                 shown("help")
                         .lines()
                         .filter(line -> line.matches("[A-Z][a-z ]+:"))
                         .toList());
+        assertTrue(shown("help").contains("scripts:\n  metrics, audit, data-id, manual, completion\n"));
+        assertTrue(
+                shown("certificates --help").contains("scripts:\n  refresh, restart-etcd, restrict, offer, check\n"));
         assertEquals(shown("snapshot --help"), shown("snapshot help"));
         assertEquals(Optional.of("help"), CommandLines.parse("history help").argument());
     }

@@ -20,7 +20,7 @@ final class CommandReference {
 
             <!-- Generated from the help. Do not edit: CommandReferenceTest says how to write it again. -->
 
-            This page lists all commands of `etcd-aws` with their options. `etcd-aws help COMMAND` and `man etcd-aws` show the same text.
+            This page lists the commands of `etcd-aws` with their options. `etcd-aws help COMMAND` and `man etcd-aws` show the same text.
             [Operations](operations.md#exit-codes) explains the exit codes, and [Configuration](configuration.md) the settings.""";
 
     private static final List<Option<?>> EVERYWHERE = List.of(CommonOptions.HELP, CommonOptions.VERSION);
@@ -39,6 +39,14 @@ final class CommandReference {
         blocks.addAll(describe(commands.root(), commands));
         for (CommandTree.Topic topic : commands.topics().get()) {
             blocks.add("## " + topic.heading());
+            if (topic.isInternal()) {
+                blocks.add("You need not type these commands. `etcd-aws help COMMAND` shows their options.");
+                blocks.add(table(
+                        "command",
+                        topic.commands().stream()
+                                .map(it -> row(it.usage().name(), it.usage().summary()))));
+                continue;
+            }
             for (Command command : topic.commands()) {
                 blocks.add("### " + command.usage().name());
                 blocks.addAll(describe(command, commands));
@@ -50,6 +58,7 @@ final class CommandReference {
     private static String index(CommandTree commands) {
         return "| topic | commands |\n|---|---|\n| Run | [`--once` and periodic mode](#without-a-command) |\n"
                 + commands.topics().get().stream()
+                        .filter(topic -> !topic.isInternal())
                         .map(topic -> "| " + topic.heading() + " | " + links(topic.commands()) + " |")
                         .collect(joining("\n"));
     }

@@ -29,9 +29,14 @@ class CommandReferenceTest {
     }
 
     @Test
-    void eachCommandHasASectionThatNamesItsOptions() {
+    void eachCommandForOperatorsHasASectionThatNamesItsOptions() {
         String page = CommandReference.of(CommandRegistry.ALL);
-        for (Command command : CommandRegistry.ALL.all()) {
+        CommandTree typed = new CommandTree(
+                CommandRegistry.ALL.root(),
+                () -> CommandRegistry.ALL.topics().get().stream()
+                        .filter(it -> !it.isInternal())
+                        .toList());
+        for (Command command : typed.all()) {
             String name = command.usage().name();
             String own = section(page, name.isEmpty() ? "Without a command" : name);
             Matcher link = OPTIONS_OF.matcher(own);

@@ -43,6 +43,7 @@ public record RestoreQuotaCheck(long bytes, String origin) {
                                 + ". With that quota, the cluster " + (size < bytes ? "may soon refuse" : "will refuse")
                                 + " writes. To raise it, run on each node",
                         EtcdAwsCommand.setQuota(2 * size))
+                .at(Fix.Machine.EACH)
                 .toString());
     }
 }

@@ -107,10 +107,8 @@ public final class EtcdExitAdvice {
         if (proxy.isPresent()) {
             return proxy.get().problem().after(text + ": ");
         }
-        return new LocalEtcdAdvice(seen)
-                .repeatedError()
-                .map(error -> new Problem(text + ": " + names, NodeFaultAdvice.FIX_FOR_QUOTED_ERROR).and(error))
-                .orElseGet(() ->
-                        new Problem(text + ": " + names, Fix.of("see why in etcd's log", ExternalCommand.LOG_OF_ETCD)));
+        Optional<String> error = new LocalEtcdAdvice(seen).repeatedError();
+        return error.map(new Problem(text + ": " + names, NodeFaultAdvice.FIX_FOR_QUOTED_ERROR)::and)
+                .orElse(new Problem(text + ": " + names, Fix.of("see why in etcd's log", ExternalCommand.LOG_OF_ETCD)));
     }
 }

@@ -56,9 +56,10 @@ public final class IpFamilyMismatch {
     public static Fix toUse(boolean ipv6) {
         String value = ipv6 ? "ipv6" : "ipv4";
         return Fix.of(
-                "the cluster uses " + nameOf(ipv6) + ", so set group.ip-family to " + value
-                        + " on all nodes, and in the launch template. With setup, run as root on each node",
-                EtcdAwsCommand.setIpFamily(value));
+                        "the cluster uses " + nameOf(ipv6) + ", so set group.ip-family to " + value
+                                + " on all nodes, and in the launch template. With setup, run as root on each node",
+                        EtcdAwsCommand.setIpFamily(value))
+                .at(Fix.Machine.EACH);
     }
 
     private static String nameOf(boolean ipv6) {

@@ -35,7 +35,10 @@ public record LocalEtcdAdvice(Observation seen, LocalEtcdEvidence evidence) {
 
     /** Adds the evidence to the text of a problem about this node's etcd. */
     public Problem addTo(Problem problem) {
-        return addTo(problem, ofLastEnd(evidence.exitError()));
+        return addTo(
+                problem,
+                ofLastEnd(evidence.exitError())
+                        .filter(any -> seen.examination().etcdError().isEmpty()));
     }
 
     Problem addTo(Problem problem, Optional<String> exitError) {

@@ -40,7 +40,7 @@ public record MissingQuorumAdvice(ClusterView view, Observation seen) {
                 .filter(voter -> ClusterFinder.isUnresponsive(view.stateOf(voter)))
                 .toList();
         List<Member> gone = missing.stream().filter(seen::isGone).toList();
-        if (voters - gone.size() < ClusterView.quorumOf(voters)) {
+        if (view.margin(it -> !gone.contains(it)) < 0) {
             return condition(
                     "has lost its quorum for good: " + gone.size() + " of its " + voters
                             + " voters were on instances that are gone (" + names(gone) + ")",
@@ -54,18 +54,16 @@ public record MissingQuorumAdvice(ClusterView view, Observation seen) {
                 Stream.concat(gone.stream(), emptied.stream()).distinct().toList();
         List<Member> awaited =
                 missing.stream().filter(voter -> !lost.contains(voter)).toList();
-        boolean isLost = voters - lost.size() < ClusterView.quorumOf(voters);
-        if (emptied.isEmpty() && mayBeIsolated()) {
-            return condition(
-                    "has no quorum that this node can see, because it reaches no other voter",
-                    NodeFaultAdvice.FIX_FOR_ISOLATION.then(
-                            toBringBack(awaited, lost).after("otherwise ")));
-        }
-        if (emptied.isEmpty()) {
-            return condition(finding, toBringBack(awaited, lost));
-        }
+
         Fix fix = toBringBack(awaited, lost);
-        if (isLost) {
+        if (emptied.isEmpty()) {
+            return mayBeIsolated()
+                    ? condition(
+                            "has no quorum that this node can see, because it reaches no other voter",
+                            NodeFaultAdvice.FIX_FOR_ISOLATION.then(fix.after("otherwise ")))
+                    : condition(finding, fix);
+        }
+        if (view.margin(it -> !lost.contains(it)) < 0) {
             fix = toRestoreBesideEmptyDisks(lost);
         } else if (areStopped(awaited)) {
             // A node that has its data starts etcd by itself, so the others have probably lost theirs, too.
@@ -83,13 +81,9 @@ public record MissingQuorumAdvice(ClusterView view, Observation seen) {
                 .map(view::stateOf)
                 .filter(PeerState.MemberWithData.class::isInstance)
                 .count();
-        long unseen = view.voters().stream()
-                .filter(voter -> !seen.isGone(voter)
-                        && NodeFaultAdvice.of(voter, view, seen).mayServeUnseen())
-                .count();
-        return seen.ownEtcd() instanceof PeerState.MemberWithData
-                && reached == 1
-                && unseen >= ClusterView.quorumOf(view.voters().size());
+        int unseen = view.margin(
+                it -> !seen.isGone(it) && NodeFaultAdvice.of(it, view, seen).mayServeUnseen());
+        return seen.ownEtcd() instanceof PeerState.MemberWithData && reached == 1 && unseen >= 0;
     }
 
     /**
@@ -112,8 +106,9 @@ public record MissingQuorumAdvice(ClusterView view, Observation seen) {
     private Fix toBringBack(List<Member> missing, List<Member> lost) {
         if (missing.isEmpty()) {
             return Fix.of(
-                    "the members elect no leader. To see the error that a member's etcd repeats, run on its node",
-                    EtcdAwsCommand.STATUS);
+                            "the members elect no leader. To see the error that a member's etcd repeats, run on its node",
+                            EtcdAwsCommand.STATUS)
+                    .at(Fix.Machine.ONE);
         }
         Fix toReturn = NodeFaultAdvice.toBringBack(
                         missing,
@@ -141,6 +136,7 @@ public record MissingQuorumAdvice(ClusterView view, Observation seen) {
                 view.voters().stream().filter(voter -> !lost.contains(voter)).toList();
         String where = left.isEmpty() ? "one node" : "a node that still has its data (" + names(left) + ")";
         return Fix.of("restore the cluster on " + where, restore)
+                .at(Fix.Machine.ONE)
                 .then("the others then join it. See " + ManualPage.RUNBOOKS.section("Quorum lost"));
     }
 

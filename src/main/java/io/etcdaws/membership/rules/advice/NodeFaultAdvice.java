@@ -63,6 +63,7 @@ public enum NodeFaultAdvice {
     /** The first step for a node that reaches no other one. */
     public static final Fix FIX_FOR_ISOLATION = Fix.of(
                     "see whether the cluster serves. Run on another node", EtcdAwsCommand.STATUS)
+            .at(Fix.Machine.ONE)
             .then("if it does, check the network between this node and the others");
 
     public static Fix fixFor(Instance instance, Observation seen) {
@@ -211,13 +212,9 @@ public enum NodeFaultAdvice {
 
     private static boolean doesQuorumRun(Observation seen) {
         return seen.clusters().serves()
-                || seen.clusters()
-                        .view()
-                        .filter(view -> view.voters().stream()
-                                        .filter(voter -> !ClusterFinder.isUnresponsive(view.stateOf(voter)))
-                                        .count()
-                                >= ClusterView.quorumOf(view.voters().size()))
-                        .isPresent();
+                || seen.clusters().view().stream()
+                        .anyMatch(
+                                view -> view.margin(voter -> !ClusterFinder.isUnresponsive(view.stateOf(voter))) >= 0);
     }
 
     /** Returns whether the member may serve although this machine cannot see that. */

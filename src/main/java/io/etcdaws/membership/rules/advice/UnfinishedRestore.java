@@ -120,15 +120,19 @@ public record UnfinishedRestore(PendingRestore restore, Observation seen) {
 
     private Fix toBeginElsewhere() {
         if (mayBeBootstrap()) {
-            return Fix.of("on each node, run", EtcdAwsCommand.BOOTSTRAP).then(UNLESS_BY_HAND);
+            return Fix.of("on each node, run", EtcdAwsCommand.BOOTSTRAP)
+                    .at(Fix.Machine.EACH)
+                    .then(UNLESS_BY_HAND);
         }
         if (isAutomatic()) {
             return Fix.of(
-                    "the automatic recovery begins again. Only if status says that it waits, run on one node",
-                    EtcdAwsCommand.RESTORE_LATEST);
+                            "the automatic recovery begins again. Only if status says that it waits, run on one node",
+                            EtcdAwsCommand.RESTORE_LATEST)
+                    .at(Fix.Machine.ONE);
         }
         return command()
-                .map(it -> Fix.of("begin the restore again, on one node only", it))
+                .map(it ->
+                        Fix.of("begin the restore again, on one node only", it).at(Fix.Machine.ONE))
                 .orElseGet(() -> Fix.of("run the command of that restore again, on one node only. The tag does not name"
                         + " its data, and the latest data may contain what the restore was meant to undo"));
     }

@@ -82,12 +82,14 @@ public record UnusablePeerUrl(Member voter, Instance instance, HostAddress addre
     public Fix fix(DecisionPolicy policy) {
         return policy.role() == DecisionPolicy.Role.MEMBER
                 ? Fix.of(
-                        "periodic mode corrects the peer URL when that is safe. Without periodic mode, run on a member",
-                        ExternalCommand.setPeerUrl(
-                                voter.id(), policy.peerUrl(address).text()))
+                                "periodic mode corrects the peer URL when that is safe. Without periodic mode, run on a member",
+                                ExternalCommand.setPeerUrl(
+                                        voter.id(), policy.peerUrl(address).text()))
+                        .at(Fix.Machine.ONE)
                 : Fix.of(
-                        "periodic mode corrects the peer URL when that is safe. If it does not, run on a member",
-                        EtcdAwsCommand.DOCTOR);
+                                "periodic mode corrects the peer URL when that is safe. If it does not, run on a member",
+                                EtcdAwsCommand.DOCTOR)
+                        .at(Fix.Machine.ONE);
     }
 
     public Condition condition(DecisionPolicy policy) {

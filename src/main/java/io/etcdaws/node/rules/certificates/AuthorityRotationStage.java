@@ -54,8 +54,9 @@ public enum AuthorityRotationStage {
                 .map(member -> new Problem(
                         ProblemText.unchanged(member.endpoint() + " is not ready"),
                         Fix.of(
-                                "it gets ready within 90 minutes. To go on sooner, run on that node",
-                                ExternalCommand.REFRESH_CERTIFICATES)));
+                                        "it gets ready within 90 minutes. To go on sooner, run on that node",
+                                        ExternalCommand.REFRESH_CERTIFICATES)
+                                .at(Fix.Machine.ONE)));
     }
 
     /** The authority after this pass. Only the first pass uses the fresh one. */

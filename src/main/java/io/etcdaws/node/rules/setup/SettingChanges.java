@@ -151,8 +151,20 @@ public record SettingChanges(Map<String, String> before, Map<String, String> aft
                 .map(it -> "With this change of " + String.join(", ", it.getValue()) + ", " + it.getKey() + ". ")
                 .reduce(String::concat)
                 .map(harms -> ProblemText.unchanged("this node is a member of a cluster. " + harms
-                        + "Use --again to keep the options of the last run, and see "
+                        + adviceAbout(
+                                byHarm.values().stream().flatMap(List::stream).toList())
                         + ManualPage.INSTALL_NODE.section("Change a member")));
+    }
+
+    /** {@code --again} helps only against a setting that would be dropped. */
+    private String adviceAbout(List<String> fatal) {
+        if (!fatal.stream().allMatch(after::containsKey)) {
+            return "Use --again to keep the options of the last run, and see ";
+        }
+        boolean addsTls = fatal.stream().anyMatch(name -> name.endsWith("_SCHEME") && "https".equals(after.get(name)));
+        return addsTls
+                ? "TLS cannot be added to a cluster: restore its backup into a new one that has TLS. See "
+                : "Keep the present values, and see ";
     }
 
     private Optional<String> harmOf(String name, StoredMemberFacts data) {

@@ -304,6 +304,16 @@ class SetupCommandTest extends FreshMachineTest {
     }
 
     @Test
+    void aMemberWithoutTlsIsToldThatTlsNeedsANewCluster() throws IOException {
+        setup.succeeds("--no-tls");
+        host.write("/var/lib/etcd/member/snap/db", "data");
+
+        setup.refuses("--again --tls-authority /ca", 1, "TLS cannot be added to a cluster");
+        setup.refuses("--tls-authority /ca", 1, "TLS cannot be added to a cluster");
+        setup.succeeds("--again");
+    }
+
+    @Test
     void eachSettingThatGoesIsShownAndAMemberKeepsThoseThatItNeeds() throws IOException {
         String needed = "--tls-authority /ca --cluster-token prod ";
         setup.succeeds(needed + "--metrics --etcd-set ETCD_A=1 --set B=1");
@@ -312,7 +322,7 @@ class SetupCommandTest extends FreshMachineTest {
         host.write("/var/lib/etcd/member/snap/db", "data");
         host.write("/etc/etcd-aws/etcd-aws.env", host.read("/etc/etcd-aws/etcd-aws.env") + "BROKEN='\n");
 
-        setup.refuses("--cluster-token prod", 1, "the other nodes could no longer talk to it");
+        setup.refuses("--cluster-token prod", 1, "the other nodes could no longer talk to it. Use --again");
         setup.refuses("--tls-authority /ca", 1, "ETCD_AWS_ETCD_CLUSTER_TOKEN");
         String said = setup.succeeds(needed + "--set B=2");
         for (String change : List.of("remove --metrics from", "remove ETCD_A from", "change B from 1 to 2 in")) {
