@@ -385,10 +385,14 @@ final class DecisionExecutor extends AbstractBehavior<DecisionExecutor.Command> 
 
     private Behavior<Command> onDrain(Drain request) {
         drain = Optional.of(request);
-        if (runningCommands == 0) {
+        if (!isCommandRunning()) {
             request.replyTo().tell(new Drained());
         }
         return this;
+    }
+
+    private boolean isCommandRunning() {
+        return runningCommands > 0;
     }
 
     private Behavior<Command> reply(ActorRef<ActionOutcome> replyTo, ActionOutcome outcome) {

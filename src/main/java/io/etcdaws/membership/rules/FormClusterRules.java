@@ -125,7 +125,7 @@ public record FormClusterRules(Observation observation, DecisionPolicy policy) {
     private Optional<Decision> adoptFormingCluster() {
         List<PeerState.Forming> forming = observation
                 .peers(PeerState.Forming.class)
-                .filter(peer -> !policy.givesUp(peer.cluster().toString()))
+                .filter(peer -> !tags().isGivenUp(peer))
                 .sorted(Comparator.comparing(peer -> peer.cluster().value()))
                 .toList();
         if (forming.isEmpty()) {
@@ -330,8 +330,7 @@ public record FormClusterRules(Observation observation, DecisionPolicy policy) {
                     .or(() -> observation.etcdOn(instance))
                     .orElseGet(NotServing::new);
             // An etcd that has never had a quorum has no data.
-            boolean waitsForGivenUp = state instanceof PeerState.Forming forming
-                    && policy.givesUp(forming.cluster().toString());
+            boolean waitsForGivenUp = state instanceof PeerState.Forming forming && tags().isGivenUp(forming);
             if (!(state instanceof NotServing) && !waitsForGivenUp) {
                 unanswering.add(instance);
                 (state instanceof Rejected ? rejecting : unclear)
@@ -454,8 +453,11 @@ public record FormClusterRules(Observation observation, DecisionPolicy policy) {
                         + observation.etcdOn(instance).map(PeerState::describe).orElse("was not probed"))
                 .toList();
         Optional<String> old = tags().predecessor().or(tags()::overruledCluster);
-        String history =
-                old.map(id -> "--force-empty-cluster gave up cluster " + id).orElse("it has never had a cluster");
+        String history = old.map(id -> "--force-empty-cluster gave up cluster " + id)
+                .orElse(
+                        founders().isPresent()
+                                ? "this node is a founder of the cluster that its tag announces"
+                                : "it has never had a cluster");
         String why = "no etcd runs in the group, and " + history
                 + OperatorClusterTokenRules.remark(policy, tags().predecessor());
         InitialCluster file = InitialClusterBuilder.toForm(founders, observation, policy, old);

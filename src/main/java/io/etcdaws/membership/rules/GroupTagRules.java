@@ -10,6 +10,7 @@ import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.ObservationText;
+import io.etcdaws.model.PeerState;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.InitialCluster;
@@ -83,6 +84,25 @@ public record GroupTagRules(Observation observation, DecisionPolicy policy) {
     /** Returns the id that announces these founders. It depends on their instance ids, even if the peers file has no token. */
     ClusterId idOf(List<InitialCluster.Entry> founders) {
         return InitialClusterBuilder.idOf(InitialClusterBuilder.toForm(founders, observation, policy, predecessor()));
+    }
+
+    /**
+     * Returns whether an etcd waits for a cluster that the operator has given up, under its own id or under the one that announced it. The replacement
+     * may have the same founders, but the tag names it.
+     */
+    boolean isGivenUp(PeerState.Forming peer) {
+        List<InitialCluster.Entry> founders = peer.members().stream()
+                .flatMap(it -> it.peerUrlTexts().stream().map(url -> new InitialCluster.Entry(it.name(), url)))
+                .toList();
+        InitialCluster first = InitialClusterBuilder.toForm(founders, observation, policy, Optional.empty());
+        boolean isTagged =
+                observation.tag().filter(tag -> tag.names(peer.cluster())).isPresent();
+        return isGivenUp(peer.cluster()) || (!isTagged && isGivenUp(InitialClusterBuilder.idOf(first)));
+    }
+
+    private boolean isGivenUp(ClusterId id) {
+        return policy.givesUp(id.toString())
+                || observation.tag().filter(tag -> tag.replaces(id)).isPresent();
     }
 
     private Optional<ClusterTag> announcement(Decision decision) {

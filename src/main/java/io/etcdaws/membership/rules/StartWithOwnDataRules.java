@@ -265,9 +265,11 @@ public final class StartWithOwnDataRules {
     }
 
     static Decision decide(String why, Observation observation, DecisionPolicy policy) {
+        String usual = observation.dataDirectory().holdsData()
+                ? "etcd can start with the data on this node"
+                : "etcd may have data here that etcd-aws cannot see";
         DecisionReason reason = Rule.START_WITH_OWN_DATA.because(
-                RebuildMemberRules.describeStart(observation).orElse("etcd can start with the data on this node") + "; "
-                        + why);
+                RebuildMemberRules.describeStart(observation).orElse(usual) + "; " + why);
         // An old file may say `new`. If the data is not visible, it may be lost, and members without data could form a
         // second cluster.
         return observation.files().peersFile() == PeersFileState.CURRENT

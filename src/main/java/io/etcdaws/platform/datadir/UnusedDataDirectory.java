@@ -53,11 +53,10 @@ public record UnusedDataDirectory(EtcdData data) {
                         Set.of(PosixFilePermission.GROUP_WRITE, PosixFilePermission.OTHERS_WRITE));
     }
 
-    /** If etcd is known to use a missing directory, the nearest one above it counts. */
+    /** If the directory is missing, the nearest one above it counts, because etcd may create it. */
     private String stamp() {
-        boolean isEmpty = data.inspect().directory().isEmpty();
         Path nearest = directory();
-        while (isEmpty && Files.notExists(nearest) && nearest.getParent() != null) {
+        while (Files.notExists(nearest) && nearest.getParent() != null) {
             nearest = nearest.getParent();
         }
         try {

@@ -41,6 +41,14 @@ class FoundersIT extends WholeProgramTest {
         return waited;
     }
 
+    /** Returns the options of the advised {@code --once}. */
+    private static String[] adviceOn(LabNode node) {
+        return assertFormsNothing(node)
+                .stderr()
+                .replaceFirst("(?s).*etcd-aws --once (--force-empty-cluster \\w+).*", "$1")
+                .split(" ", -1);
+    }
+
     private static String valueOn(LabNode node) {
         return node.etcdctl("get", "key", "--print-value-only").succeeded().strip();
     }
@@ -78,12 +86,9 @@ class FoundersIT extends WholeProgramTest {
         Processes.run("rm -r " + withoutMember.dataDirectory().resolve("member"));
 
         assertFormsNothing(withoutDirectory);
-        String advice = assertFormsNothing(withoutMember)
-                .stderr()
-                .replaceFirst("(?s).*etcd-aws (--once --force-empty-cluster \\w+).*", "$1");
+        String[] advice = adviceOn(withoutMember);
 
-        withoutDirectory.run(advice.split(" ", -1)).succeeded();
-        withoutDirectory.startEtcd();
+        withoutDirectory.decideAndStartEtcd(advice);
         withoutMember.decideAndStartEtcd();
         LabGroup.awaitHealthy(List.of(withoutDirectory, withoutMember));
         assertEquals("", valueOn(withoutMember));
@@ -104,6 +109,25 @@ class FoundersIT extends WholeProgramTest {
             assertFalse(Files.exists(node.peersFile()));
         }
         group.node(2).onceSucceeds();
+    }
+
+    @Test
+    void theAdviceAlsoGivesUpAClusterForWhichALateFounderWaits() {
+        LabGroup group = groupOf(3);
+        group.nodes().forEach(LabNode::knowingItsData);
+        List<LabNode> early = group.nodes().subList(0, 2);
+        formAndWrite(early);
+        early.forEach(LabNode::killEtcd);
+        early.forEach(LabNode::wipeData);
+        group.node(2).decideAndStartEtcd();
+        Awaitility.await("the peer port")
+                .untilAsserted(() -> Processes.run("curl -sSf " + group.node(2).peerUrl() + "/members"));
+
+        group.node(0).decideAndStartEtcd(adviceOn(group.node(0)));
+        group.node(1).decideAndStartEtcd();
+
+        LabGroup.awaitHealthy(early);
+        assertEquals("", valueOn(group.node(1)));
     }
 
     @Test

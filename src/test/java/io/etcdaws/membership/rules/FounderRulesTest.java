@@ -146,6 +146,20 @@ class FounderRulesTest {
     }
 
     @Test
+    void anEtcdThatWaitsForAClusterThatWasGivenUpUnderItsAnnouncedIdHoldsNobodyBack() {
+        String announced = announcement().replace("forming ", "");
+        Scene first = stopped("a", "a b c")
+                .peer("c", "forming cluster f2")
+                .tag(announcement())
+                .set("force-empty-cluster", announced);
+        String replacement = tagBefore(first);
+
+        assertTrue(replacement.endsWith(" replaces " + announced), replacement);
+        assertFile(
+                "a b c", stopped("b", "a b c").peer("c", "forming cluster f2").tag(replacement));
+    }
+
+    @Test
     void aRefusedTagStopsANewClusterButNoJoin() {
         assertDecides(
                 RULE,
