@@ -101,21 +101,15 @@ public record ActorAssembly(
             result.minimalCompletionStage().whenComplete((outcome, failure) -> group.close());
             int patience = settings.reconcile().mode() == Mode.PLAN ? PATIENCE_OF_COMMANDS : 1;
             HttpEtcdClient etcd = client.apply(system);
-            PeersFile peersFile =
-                    FilesystemPeersFile.at(settings.local().peersFile().path());
             ReconcilerPorts ports = ports(
-                    system, new Observing(metadata, group, patience, aws.calls().scanMaxAge()), etcd, peersFile);
-            return Reconciler.create(ports, actuators(group.actions(), etcd, peersFile), seenEarlier, result);
+                    system, new Observing(metadata, group, patience, aws.calls().scanMaxAge()), etcd);
+            return Reconciler.create(ports, actuators(group.actions(), etcd), seenEarlier, result);
         });
     }
 
     Behavior<ReadOnlyObserver.Command> readOnlyObserver(Observing observing, CompletableFuture<RunResult> failure) {
-        return reportingFailure(failure, system -> {
-            HttpEtcdClient etcd = client.apply(system);
-            PeersFile peersFile =
-                    FilesystemPeersFile.at(settings.local().peersFile().path());
-            return ReadOnlyObserver.create(ports(system, observing, etcd, peersFile), failure);
-        });
+        return reportingFailure(
+                failure, system -> ReadOnlyObserver.create(ports(system, observing, client.apply(system)), failure));
     }
 
     /** Creates a behavior. If that fails, {@code result} gets the failure itself, and not only the news that the actor system has stopped. */
@@ -131,9 +125,8 @@ public record ActorAssembly(
         });
     }
 
-    private ReconcilerPorts ports(
-            ActorSystem<?> system, Observing observing, HttpEtcdClient etcd, PeersFile peersFile) {
-        LocalFiles files = new MachineLocalFiles(settings, peersFile, current -> {
+    private ReconcilerPorts ports(ActorSystem<?> system, Observing observing, HttpEtcdClient etcd) {
+        LocalFiles files = new MachineLocalFiles(settings, peersFile(), current -> {
             etcd.use(current);
             listeners.credentialsRead().accept(current);
         });
@@ -164,10 +157,10 @@ public record ActorAssembly(
                 backup);
     }
 
-    private Actuators actuators(GroupActions group, HttpEtcdClient client, PeersFile peersFile) {
+    private Actuators actuators(GroupActions group, HttpEtcdClient client) {
         EtcdSettings etcd = settings.etcd();
         return new Actuators(
-                PeersFileWriter.create(peersFile, settings.local().peersFile()),
+                PeersFileWriter.create(peersFile(), settings.local().peersFile()),
                 PeersFileWriter.dispatcher(),
                 settings.local().changeCommand().map(OnChangeCommandRunner::create),
                 self -> MembershipChanger.create(
@@ -180,6 +173,10 @@ public record ActorAssembly(
                                 (seen, view) -> new MemberHashComparer(client, etcd::endpoint).beforeVote(seen, view)),
                 group,
                 lastSnapshots);
+    }
+
+    private PeersFile peersFile() {
+        return FilesystemPeersFile.at(settings.local().peersFile().path());
     }
 
     private static Duration jittered(Duration pause) {

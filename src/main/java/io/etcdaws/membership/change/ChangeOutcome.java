@@ -66,10 +66,7 @@ public sealed interface ChangeOutcome {
     }
 
     /** The members are no longer the ones that the change was decided on, so nothing was changed. */
-    record Overtaken(List<Member> now) implements ChangeOutcome {
-        public Overtaken {
-            now = List.copyOf(now);
-        }
+    record Overtaken() implements ChangeOutcome {
 
         @Override
         public Kind kind() {

@@ -194,7 +194,7 @@ final class LockedMembershipChange extends ChangeAttempt {
             return done(new Changed(list.members(), "nothing to do: the member list already shows it"));
         }
         if (!isOfThisCluster(list) || !shape(list.members()).equals(shape(basis.members()))) {
-            return done(new Overtaken(list.members()));
+            return done(new Overtaken());
         }
         passed("compared");
         String unsafe = change + " is not safe: the member may serve, and only this node cannot reach it. Open"
@@ -356,7 +356,7 @@ final class LockedMembershipChange extends ChangeAttempt {
         boolean harmless = why.kind().nothingDone() || (why.kind() == Kind.REFUSED_WITHOUT_REASON && list.isPresent());
         if (proven || harmless) {
             return list.isPresent() && !shape(list.get().members()).equals(shape(basis.members()))
-                    ? new Overtaken(list.get().members())
+                    ? new Overtaken()
                     : new Refused(why.detail(), false);
         }
         return new Uncertain(why.detail() + "; "

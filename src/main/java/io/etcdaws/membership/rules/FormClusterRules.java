@@ -50,8 +50,7 @@ import java.util.stream.Stream;
  * Forms a new cluster (rule {@code form-new-cluster} in docs/rules.md). All nodes that see the same group write the same list and
  * token.
  *
- * <p>Limit: a node without data cannot start while AWS does not answer. A second cluster can form if the group more than doubles
- * between the first {@code --once} and the start of etcd. {@code --force-empty-cluster} does not look for members outside the group.
+ * <p>Limit: a node without data cannot start while AWS does not answer. {@code --force-empty-cluster} does not look for members outside the group.
  * A node can form a cluster beside a restore if it confirms between its {@code --once} and the start of etcd, or if it lacks the note of its
  * confirmation: the disk was full, or the process has another peers file or no data directory. The restore only waits while that etcd runs.
  */

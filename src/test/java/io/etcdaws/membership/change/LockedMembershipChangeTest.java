@@ -238,7 +238,7 @@ class LockedMembershipChangeTest {
         etcd.afterLock = () -> etcd.put(learner(9));
         ChangeOutcome outcome = apply(REMOVE_3);
         assertNotSent("OVERTAKEN", outcome);
-        assertEquals(new Overtaken(etcd.list()), outcome);
+        assertEquals(new Overtaken(), outcome);
     }
 
     @Test

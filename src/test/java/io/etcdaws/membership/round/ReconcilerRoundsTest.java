@@ -87,7 +87,7 @@ class ReconcilerRoundsTest extends ReconcilerFixture {
 
     private static Stream<ChangeOutcome> undone() {
         return Stream.of(
-                new ChangeOutcome.Overtaken(List.of()),
+                new ChangeOutcome.Overtaken(),
                 new ChangeOutcome.Uncertain("timed out"),
                 new ChangeOutcome.Locked("i-0000000b at 10.0.0.2"));
     }

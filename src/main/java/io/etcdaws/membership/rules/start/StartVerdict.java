@@ -35,10 +35,6 @@ public sealed interface StartVerdict {
             this.stage = stage;
         }
 
-        public Stage stage() {
-            return stage;
-        }
-
         /** Returns this need, or allows the start if the node has already tried to meet it. */
         public StartVerdict unlessTried(StartFacts facts, String why) {
             return this != PEERS && facts.hasAsked(stage) ? allows() : new Needs(this, why);
