@@ -182,7 +182,7 @@ public record HealthCollector(
                 : withBriefComparison(input, comparer, patience);
     }
 
-    /** Gives up on a member that does not answer at its peer port. */
+    /** Includes the learners, and gives up on a member that does not answer at its peer port. */
     public static HealthCheckInput withBriefComparison(
             HealthCheckInput input, MemberHashComparer comparer, Duration patience) {
         ClusterView view = SameDataCheck.worthComparing(input).orElse(null);
@@ -196,7 +196,7 @@ public record HealthCollector(
                         / HASHED_BYTES_PER_SECOND);
         try {
             return input.with(Threads.within(
-                    "compare", limit, "the comparison took too long", () -> comparer.all(input.seen(), view)));
+                    "compare", limit, "the comparison took too long", () -> comparer.beforeVote(input.seen(), view)));
         } catch (IOException e) {
             return input;
         }

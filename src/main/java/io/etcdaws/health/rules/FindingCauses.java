@@ -57,7 +57,10 @@ final class FindingCauses {
             new Row(Set.of(Kind.HARMFUL_SETTING), Set.of(Kind.NOT_STARTED, Kind.NOT_JOINED), Finding::hasSubjectOf),
             new Row(Set.of(Kind.RULE_REFUSES), Set.of(Kind.HARMFUL_SETTING), Finding::hasFixOf),
             new Row(Set.of(Kind.ROUND_FAILED), Set.of(Kind.NOT_JOINED), Finding::hasSubjectOf),
-            new Row(Set.of(Kind.UNREACHED_MEMBER), Set.of(Kind.INBOUND_BLOCKED), Finding::hasSubjectOf),
+            new Row(
+                    Set.of(Kind.UNREACHED_MEMBER, Kind.UNUSABLE_PEER_URL),
+                    Set.of(Kind.INBOUND_BLOCKED),
+                    Finding::hasSubjectOf),
             new Row(UNREACHED, OF_MEMBERS, Finding::hasSubjectOf),
             new Row(UNREACHED, Set.of(Kind.NO_CONNECTION), Finding::hasSubjectOf),
             new Row(OUTAGES, Set.of(Kind.VOTERS_MISSING)),
