@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.etcdaws.backup.rules.BackupHistories;
 import io.etcdaws.backup.rules.BackupOwnershipRules;
 import io.etcdaws.backup.rules.ChangeFileName;
 import io.etcdaws.backup.snapshot.BootstrapMarkerFile;
@@ -185,7 +186,8 @@ class StoredFormatsTest {
                         new SnapshotMember("i-00000001", "http://127.141.1.1:2380"),
                         new SnapshotMember("i-00000002", "http://127.141.1.2:2380")));
 
-        assertEquals(new SnapshotCatalog(List.of(expected), List.of(), Map.of()), snapshots.catalog());
+        assertEquals(
+                new SnapshotCatalog(List.of(expected), List.of(), Map.of(), BackupHistories.NONE), snapshots.catalog());
         assertEquals(Optional.of(expected.id()), snapshots.drillNotes().lastDrilled());
         // Reading to the end checks the data against both checksums.
         try (InputStream data = snapshots.open(expected)) {

@@ -1,6 +1,7 @@
 package io.etcdaws.backup;
 
 import io.etcdaws.backup.changes.FetchedChanges;
+import io.etcdaws.backup.rules.BackupHistories;
 import io.etcdaws.backup.rules.ChangeFileName;
 import io.etcdaws.backup.rules.DataStateVersion;
 import io.etcdaws.backup.rules.recovery.SignOfLife;
@@ -16,6 +17,7 @@ import io.etcdaws.backup.rules.restore.RestoreSelection;
 import io.etcdaws.backup.snapshot.SignOfLifeFiles;
 import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.backup.snapshot.SnapshotCatalog;
+import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.advice.Problem;
@@ -28,6 +30,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -69,7 +72,7 @@ public record BackupInventoryBuilder(BackupReader backup) {
         catalog.unlisted()
                 .forEach((cluster, failure) -> findings.add(new InventoryEntry.Hidden(
                         cluster, Optional.empty(), FileErrors.describe(failure), true, Optional.empty())));
-        return new RestoreInventory(Optional.of(backup.toString()), group, findings);
+        return new RestoreInventory(Optional.of(backup.toString()), group, catalog.histories(), findings);
     }
 
     /** A refusal advises the data file of a hidden snapshot, unless a drill may have found other keys in it. */
@@ -171,6 +174,11 @@ public record BackupInventoryBuilder(BackupReader backup) {
                     .ifPresent(file -> findings.add(new InventoryEntry.Reached(
                             new DataStateVersion(Optional.of(cluster), file.last(), file.at()),
                             InventoryEntry.Reached.Proof.MISSING_FILE)));
+            if (catalog.histories().isAbandoned(cluster)) {
+                lastMisplaced(cluster)
+                        .ifPresent(it -> findings.add(
+                                new InventoryEntry.Reached(it, InventoryEntry.Reached.Proof.MISPLACED_FILE)));
+            }
         }
         // A listing slows down with each deleted sign that it passes, and a snapshot has all that the signs before it
         // show.
@@ -184,13 +192,26 @@ public record BackupInventoryBuilder(BackupReader backup) {
         new SignOfLifeFiles(backup.files().group(), Duration.ZERO)
                 .listSince(since)
                 .forEach(sign -> last.merge(
-                        sign.cluster(),
+                        catalog.histories().at(sign.cluster(), sign.at()),
                         sign,
                         (earlier, later) -> later.revision() < earlier.revision() ? earlier : later));
-        last.values()
-                .forEach(sign -> findings.add(InventoryEntry.Reached.bySignOfLife(
-                        new DataStateVersion(Optional.of(sign.cluster()), sign.revision(), sign.at()), now)));
+        last.forEach((history, sign) -> findings.add(InventoryEntry.Reached.bySignOfLife(
+                new DataStateVersion(Optional.of(history), sign.revision(), sign.at()), now)));
         return findings;
+    }
+
+    /** Finds the last file that was saved in a history after its end, and returns its revision in the history that it belongs to. */
+    private Optional<DataStateVersion> lastMisplaced(ClusterId abandoned) throws IOException {
+        BackupHistories histories = backup.histories();
+        Optional<DataStateVersion> changes = backup.lastChangesAfter(
+                        new DataStateVersion(Optional.of(abandoned), 0, Instant.EPOCH))
+                .map(file -> new DataStateVersion(Optional.of(abandoned), file.last(), file.at()));
+        return Stream.concat(backup.catalog().readable().stream().map(Snapshot::version), changes.stream())
+                .filter(it -> it.isOf(abandoned) && histories.isMisplaced(it))
+                .map(histories::placed)
+                .max(Comparator.comparing((DataStateVersion it) ->
+                                histories.earlierThan(it.cluster().orElseThrow()))
+                        .thenComparingLong(DataStateVersion::revision));
     }
 
     /** A warning for each revision that a cluster has had, and that no file of the backup has or is about to get. */
@@ -299,9 +320,11 @@ public record BackupInventoryBuilder(BackupReader backup) {
     }
 
     /** Finds the data of an earlier group of the same name. See {@link OrphanedSnapshots}. */
-    public Optional<OrphanedSnapshots> orphaned(Optional<ClusterId> serving, Optional<ClusterTag> tag, Instant now)
+    public Optional<OrphanedSnapshots> orphaned(Optional<ClusterId> present, Optional<ClusterTag> tag, Instant now)
             throws IOException {
-        if (!OrphanedSnapshots.mayExist(backup.files().list(), serving, tag, now)) {
+        SnapshotRepository.Listing listing = backup.files().listAll();
+        Optional<ClusterId> serving = present.map(listing.histories()::presentOf);
+        if (!OrphanedSnapshots.mayExist(listing.ids(), serving, tag, now)) {
             return Optional.empty();
         }
         RestoreInventory all = snapshots(Optional.empty());

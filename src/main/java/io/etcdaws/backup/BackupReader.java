@@ -3,6 +3,7 @@ package io.etcdaws.backup;
 import io.etcdaws.backup.changes.ChangeFileListener;
 import io.etcdaws.backup.changes.FetchedChanges;
 import io.etcdaws.backup.changes.RevisionAtTimeFinder;
+import io.etcdaws.backup.rules.BackupHistories;
 import io.etcdaws.backup.rules.ChangeFileName;
 import io.etcdaws.backup.rules.DataStateVersion;
 import io.etcdaws.backup.rules.RefutedSnapshotRules;
@@ -84,7 +85,23 @@ public final class BackupReader {
         if (!read.readable().stream().allMatch(it -> dataFiles.contains(it.id()))) {
             dataFiles = snapshots.dataFiles();
         }
-        return withSuspectsOfDrills(read);
+        return withMisplacedAsSuspects(withSuspectsOfDrills(read));
+    }
+
+    private static SnapshotCatalog withMisplacedAsSuspects(SnapshotCatalog read) {
+        return new SnapshotCatalog(
+                read.readable().stream()
+                        .map(it -> read.histories().isMisplaced(it.version()) && !it.isSuspect()
+                                ? it.with(it.provenance().misplaced())
+                                : it)
+                        .toList(),
+                read.unreadable(),
+                read.unlisted(),
+                read.histories());
+    }
+
+    public BackupHistories histories() throws IOException {
+        return catalog().histories();
     }
 
     /** Only a reader distrusts these snapshots. For pruning they count, because their member may go on saving them for long. */
@@ -105,7 +122,8 @@ public final class BackupReader {
                                 .orElse(it))
                         .toList(),
                 read.unreadable(),
-                read.unlisted());
+                read.unlisted(),
+                read.histories());
     }
 
     /** Whether the data file of a snapshot in the catalog is there. In a copy, it can arrive hours after the description. */
@@ -233,10 +251,13 @@ public final class BackupReader {
     public PointInTime resolve(
             PointInTime typed,
             Instant now,
-            Optional<Confirmed> serving,
+            Optional<Confirmed> ofCluster,
             Consumer<String> progress,
             Function<PointInTime, ShellCommand> commandFor)
             throws IOException, CommandFailedException {
+        BackupHistories histories = historiesIfReadable();
+        Optional<Confirmed> serving =
+                ofCluster.map(it -> new Confirmed(histories.presentOf(it.cluster()), it.revision()));
         if (typed.time().isPresent()) {
             return prove(
                     typed.time().get(),
@@ -255,6 +276,14 @@ public final class BackupReader {
             }
         }
         return typed;
+    }
+
+    private BackupHistories historiesIfReadable() {
+        try {
+            return histories();
+        } catch (IOException e) {
+            return BackupHistories.NONE; // The failure is reported when the snapshots are needed.
+        }
     }
 
     private PointInTime prove(

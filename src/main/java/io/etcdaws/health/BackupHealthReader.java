@@ -83,8 +83,9 @@ public record BackupHealthReader(
         Instant now = triesToWrite ? snapshots.now() : Threads.wallClock();
         Optional<ClusterId> serving =
                 ObservedCluster.toBackUp(seen).map(it -> it.view().id());
+        SnapshotRepository.Listing listing = snapshots.listUnmarked();
         Optional<SnapshotPosition> newest = snapshots
-                .newest(snapshots.unmarked().filter(id -> serving.stream().allMatch(id.cluster()::equals)), now)
+                .newest(serving.map(listing::presentOf).orElseGet(listing::ids).stream(), now)
                 .exact();
         return new Stored(
                 BackupStatus.after(

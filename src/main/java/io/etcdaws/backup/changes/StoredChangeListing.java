@@ -47,11 +47,15 @@ public final class StoredChangeListing {
 
     /** Reads only the descriptions and the names of files that are new. Blocks. */
     public StoredChangeListing update(SnapshotRepository snapshots, ClusterId cluster) throws IOException {
+        return update(snapshots, cluster, snapshots.listUnmarked());
+    }
+
+    /** The same for a caller that has just listed the unmarked snapshots. */
+    public StoredChangeListing update(
+            SnapshotRepository snapshots, ClusterId cluster, SnapshotRepository.Listing unmarked) throws IOException {
         Map<SnapshotId, SnapshotPosition> listed = new HashMap<>();
         List<SnapshotId> unknown = new ArrayList<>();
-        snapshots
-                .unmarked()
-                .filter(id -> id.cluster().equals(cluster))
+        unmarked.of(cluster)
                 .forEach(id -> Optional.ofNullable(points.get(id))
                         .ifPresentOrElse(point -> listed.put(id, point), () -> unknown.add(id)));
         snapshots.visitReadable(unknown, snapshot -> {

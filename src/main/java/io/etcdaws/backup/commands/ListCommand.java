@@ -81,6 +81,7 @@ public record ListCommand(Function<Settings, Optional<RecordingHealth>> periodic
         Map<ClusterId, RestorableRanges> ranges = new HashMap<>();
         for (ClusterId id :
                 newestFirst.stream().map(it -> it.id().cluster()).distinct().toList()) {
+            catalog.histories().describeEnd(id).ifPresent(changes::add);
             try {
                 facts.of(snapshots, id).ifPresent(health -> {
                     changes.add("changes of " + id + ": " + health.summary());

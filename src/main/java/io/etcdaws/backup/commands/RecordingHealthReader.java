@@ -1,6 +1,7 @@
 package io.etcdaws.backup.commands;
 
 import io.etcdaws.backup.changes.StoredChangeListing;
+import io.etcdaws.backup.rules.BackupHistories;
 import io.etcdaws.backup.rules.RecordingHealth;
 import io.etcdaws.backup.rules.RestorableRanges;
 import io.etcdaws.backup.rules.SnapshotPosition;
@@ -49,14 +50,19 @@ public record RecordingHealthReader(
     private Optional<RecordingHealth> read(
             SnapshotRepository snapshots, ClusterId cluster, Optional<SnapshotPosition> since)
             throws IOException, CredentialsException {
+        // No member continues an abandoned history.
+        BackupHistories histories = seen.isPresent() ? snapshots.histories() : BackupHistories.NONE;
+        Optional<ClusterId> live =
+                Optional.of(histories.clusterOf(cluster)).filter(any -> !histories.isAbandoned(cluster));
         Optional<Duration> interval = settings.backup().changes().interval();
         boolean recordable = interval.isPresent()
                 && settings.policy().role() == DecisionPolicy.Role.MEMBER
                 && seen.isPresent()
                 && seen.get().ownEtcd() instanceof Serving own
-                && own.cluster().equals(cluster);
+                && live.equals(Optional.of(own.cluster()));
         // First, so that later changes do not count as missing.
-        OptionalLong ofMember = interval.isPresent() ? revisionOfMember(cluster) : OptionalLong.empty();
+        OptionalLong ofMember =
+                interval.isPresent() && live.isPresent() ? revisionOfMember(live.get()) : OptionalLong.empty();
         Optional<RecordingHealth> told = recordable ? ofPeriodicMode.get() : Optional.empty();
         if (told.isEmpty() && !snapshots.changesOf(cluster).exist()) {
             return Optional.empty();

@@ -6,6 +6,7 @@ import io.etcdaws.backup.ports.DifferingDataGuard;
 import io.etcdaws.backup.rules.SnapshotName;
 import io.etcdaws.backup.rules.SnapshotProvenance;
 import io.etcdaws.backup.rules.SnapshotSchedule;
+import io.etcdaws.backup.snapshot.HistoryKeeper;
 import io.etcdaws.backup.snapshot.OnDemandSnapshotSaver;
 import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.backup.snapshot.SnapshotConfirmer;
@@ -30,6 +31,7 @@ import io.etcdaws.platform.config.SnapshotLocations;
 import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.etcd.MemberSnapshot;
 import io.etcdaws.platform.etcd.client.ChangeSource;
+import io.etcdaws.platform.etcd.client.HttpEtcdClient;
 import io.etcdaws.platform.etcd.credentials.CredentialsException;
 import io.etcdaws.platform.os.ProcessUser;
 import io.etcdaws.platform.os.Retry;
@@ -215,6 +217,9 @@ public final class SaveCommand implements MutatingCommand<SaveCommand.Plan> {
         Instant now = snapshots.now();
         SnapshotProvenance provenance = SnapshotProvenance.agreed(plan.agrees() ? Optional.of(now) : Optional.empty());
         ClusterAccess cluster = ClusterAccess.of(session);
+        HttpEtcdClient client = cluster.client();
+        new HistoryKeeper(snapshots, plan.seen(), address -> client.changesOf(cluster.endpoint(address)))
+                .checkBeforeSnapshot();
         Snapshot saved = OnDemandSnapshotSaver.saveAll(
                 snapshots.writer().from(provenance, SnapshotConfirmer.asking(cluster.comparer(), plan.seen())),
                 () -> cluster.snapshot(plan.seen().self().address()));

@@ -1,5 +1,6 @@
 package io.etcdaws.backup.drill;
 
+import io.etcdaws.backup.rules.BackupHistories;
 import io.etcdaws.backup.rules.restore.DataName;
 import io.etcdaws.backup.rules.restore.DrillHashCheck;
 import io.etcdaws.backup.rules.restore.RestoreRequest;
@@ -42,15 +43,17 @@ final class ClusterKeyHashes {
     private boolean metCompaction;
 
     /** Asks the members, and blocks. */
-    ClusterKeyHashes(MemberHashComparer comparer, Observation seen, Snapshot snapshot, long revision) {
+    ClusterKeyHashes(MemberHashComparer comparer, Observation seen, Snapshot snapshot, BackupHistories histories) {
         id = snapshot.id();
-        ClusterId cluster = id.cluster();
+        ClusterId cluster = histories.clusterOf(id.cluster());
+        long revision = snapshot.revision();
+        Optional<String> abandoned = histories.describeEnd(id.cluster());
         check = ObservedCluster.toBackUp(seen)
                 .map(ObservedCluster::view)
-                .filter(view -> view.id().equals(cluster))
+                .filter(view -> view.id().equals(cluster) && abandoned.isEmpty())
                 .map(view -> new DrillHashCheck(view, snapshot.provenance().member()));
         if (check.isEmpty()) {
-            obstacles.add("no member of its cluster " + cluster + " serves");
+            obstacles.add(abandoned.orElse("no member of its cluster " + cluster + " serves"));
         }
         for (Member member : check.map(DrillHashCheck::witnesses).orElse(List.of())) {
             seen.addressOf(member, cluster)

@@ -4,6 +4,7 @@ import io.etcdaws.backup.BackupInventoryBuilder;
 import io.etcdaws.backup.BackupReader;
 import io.etcdaws.backup.replay.ChangeReplayer;
 import io.etcdaws.backup.replay.ScratchEtcd;
+import io.etcdaws.backup.rules.BackupHistories;
 import io.etcdaws.backup.snapshot.RestoreDrill;
 import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
@@ -61,9 +62,10 @@ public record LocalRestoreDrill(
         ScratchEtcd.requireMemory(snapshot.size());
         try (ScratchDirectory scratch = ScratchDirectory.in(place.directory())) {
             Instant start = Threads.wallClock();
+            BackupHistories histories = seen.isPresent() ? backup.histories() : BackupHistories.NONE;
             // Asked first: the cluster may delete this part of its history at any time.
-            Optional<ClusterKeyHashes> live = seen.map(it ->
-                    new ClusterKeyHashes(new MemberHashComparer(client, endpoint), it, snapshot, snapshot.revision()));
+            Optional<ClusterKeyHashes> live = seen.map(
+                    it -> new ClusterKeyHashes(new MemberHashComparer(client, endpoint), it, snapshot, histories));
             Path directory = scratch.path();
             Path file = backup.fetch(snapshot, directory.resolve("snapshot.db"));
             ScratchEtcd etcd = new ScratchEtcd(client);

@@ -2,8 +2,10 @@ package io.etcdaws.backup.jobs;
 
 import io.etcdaws.backup.rules.BackupStatus;
 import io.etcdaws.backup.rules.RecordingHealth;
+import io.etcdaws.backup.snapshot.HistoryKeeper;
 import io.etcdaws.backup.snapshot.RestoreDrill;
 import io.etcdaws.backup.snapshot.SnapshotConfirmer;
+import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.membership.compare.MemberHashComparer;
 import io.etcdaws.model.Observation;
 import io.etcdaws.platform.jobs.JobDependencies;
@@ -24,6 +26,11 @@ public interface BackupJobDependencies extends JobDependencies {
     RestoreDrill drill();
 
     Reports reports();
+
+    default HistoryKeeper historyKeeper(SnapshotRepository snapshots, Observation seen) {
+        return new HistoryKeeper(
+                snapshots, seen, address -> client().changesOf(endpoints().apply(address)));
+    }
 
     default SnapshotConfirmer confirmer(Observation seen) {
         return SnapshotConfirmer.asking(new MemberHashComparer(client(), endpoints()), seen);

@@ -126,6 +126,7 @@ public record ExtraSnapshotJob(BackupJobDependencies dependencies) implements Ba
     private UnaryOperator<State> save(ExtraSnapshotRequest request, BackupJobContext context) throws IOException {
         List<ExtraSnapshotRequest> open = context.facts().snapshotRequests(context.seen());
         SnapshotRepository snapshots = dependencies.store().snapshots(context.seen());
+        dependencies.historyKeeper(snapshots, context.seen()).checkBeforeSnapshot();
         Instant now = snapshots.now();
         Optional<Snapshot> saved = snapshots
                 .writer()

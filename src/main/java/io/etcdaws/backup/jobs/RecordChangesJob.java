@@ -138,6 +138,8 @@ public final class RecordChangesJob implements BackupJob<RecordChangesJob.State>
             return false;
         }
         if (recorder.isPresent()) {
+            context.facts().newestListed().ifPresent(it -> recorder.get().sawSnapshotOf(it.cluster()));
+            recorder = Optional.of(recorder.get().inPresentHistory());
             context.facts().fulfilledRequests().forEach(recorder.get().requests()::fulfilled);
             Optional<ChangeSource.Confirmed> confirmed;
             try {
@@ -149,7 +151,7 @@ public final class RecordChangesJob implements BackupJob<RecordChangesJob.State>
             }
             if (confirmed.isPresent()) {
                 renewObservation(context, confirmed.get().cluster());
-                return proceed(recorder.get(), member, confirmed.get().revision(), turn);
+                return proceed(recorder.get(), member, confirmed.get().revision(), turn, context.seen());
             }
         }
         ChangeSource.Position position;
@@ -158,7 +160,8 @@ public final class RecordChangesJob implements BackupJob<RecordChangesJob.State>
         } catch (EtcdException e) {
             return false; // The rounds report a member that does not answer. Other nodes record meanwhile.
         }
-        return proceed(recorderOf(position.cluster(), context.seen()), member, position.revision(), turn);
+        return proceed(
+                recorderOf(position.cluster(), context.seen()), member, position.revision(), turn, context.seen());
     }
 
     /** Asks for an early round, because after a start or a restore no job saves anything until a round has seen the member serve. */
@@ -169,9 +172,14 @@ public final class RecordChangesJob implements BackupJob<RecordChangesJob.State>
         }
     }
 
-    private static boolean proceed(ChangeRecorder current, ChangeSource member, long revision, RecorderElection turn)
+    private boolean proceed(
+            ChangeRecorder current, ChangeSource member, long revision, RecorderElection turn, Observation seen)
             throws IOException {
-        current.proceed(member, revision, turn);
+        current.proceed(
+                member,
+                revision,
+                turn,
+                dependencies.historyKeeper(dependencies.store().snapshots(seen), seen));
         return !current.waitsForStore();
     }
 

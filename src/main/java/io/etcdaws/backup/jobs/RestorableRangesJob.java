@@ -4,6 +4,7 @@ import io.etcdaws.backup.changes.StoredChangeListing;
 import io.etcdaws.backup.rules.ChangeFileName;
 import io.etcdaws.backup.rules.RecorderState;
 import io.etcdaws.backup.rules.RecordingHealth;
+import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.check.Condition;
 import io.etcdaws.model.etcd.ClusterId;
@@ -38,6 +39,7 @@ public record RestorableRangesJob(BackupJobDependencies dependencies) implements
                     now,
                     new RecorderState(
                             cluster,
+                            cluster,
                             false,
                             Optional.empty(),
                             Duration.ZERO,
@@ -55,17 +57,20 @@ public record RestorableRangesJob(BackupJobDependencies dependencies) implements
             Optional<ChangeFileName> gap = next.newest()
                     .filter(ChangeFileName::gap)
                     .or(() -> next.lost().equals(report.lost()) ? Optional.empty() : next.lost())
-                    .or(() -> lastGap);
+                    .or(() -> lastGap.filter(any -> next.history().equals(report.history())));
             return new Heard(when, next, gap);
         }
 
-        List<ChangeFileName> files() {
-            return Stream.concat(lastGap.stream(), report.newest().stream()).toList();
+        /** A node that does not record may not have noticed a new history yet. */
+        List<ChangeFileName> filesOf(ClusterId history) {
+            return report.history().equals(history)
+                    ? Stream.concat(lastGap.stream(), report.newest().stream()).toList()
+                    : List.of();
         }
     }
 
     /** Holds a listing of the store, and what the recorder had reported before that listing. */
-    record Read(StoredChangeListing history, Heard before, MonotonicTime at, MonotonicTime nextFull) {}
+    record Read(ClusterId history, StoredChangeListing files, Heard before, MonotonicTime at, MonotonicTime nextFull) {}
 
     @Override
     public State initial() {
@@ -94,12 +99,14 @@ public record RestorableRangesJob(BackupJobDependencies dependencies) implements
                         .filter(report -> report.cluster().equals(last.cluster()))
                         .map(report -> last.then(step.at(), report)))
                 .orElse(last);
-        Optional<Read> read = state.read().filter(it -> it.before().cluster().equals(heard.cluster()));
+        Optional<Read> read = state.read()
+                .filter(it ->
+                        it.before().report().history().equals(heard.report().history()));
         RecordingHealth health = RecordingHealth.of(
                 changesInterval().get(),
                 heard.report(),
                 heard.at().until(context.now()),
-                read.map(it -> it.history().restorable(heard.files())));
+                read.map(it -> it.files().restorable(heard.filesOf(it.history()))));
         return new State(Optional.of(heard), read, Optional.of(health));
     }
 
@@ -121,13 +128,17 @@ public record RestorableRangesJob(BackupJobDependencies dependencies) implements
         });
     }
 
-    private UnaryOperator<State> read(Optional<Read> last, Heard heard, BackupJobContext context) throws IOException {
+    private UnaryOperator<State> read(Optional<Read> before, Heard heard, BackupJobContext context) throws IOException {
+        SnapshotRepository snapshots = dependencies.store().snapshots(context.seen());
+        SnapshotRepository.Listing listing = snapshots.listUnmarked();
+        ClusterId history = listing.histories().presentOf(heard.cluster());
+        Optional<Read> last = before.filter(it -> it.history().equals(history));
         Optional<MonotonicTime> nextFull = last.map(Read::nextFull).filter(at -> !context.hasReached(at));
-        StoredChangeListing history = last.map(it -> nextFull.isPresent()
-                        ? it.history()
-                        : it.history()
+        StoredChangeListing files = last.map(it -> nextFull.isPresent()
+                        ? it.files()
+                        : it.files()
                                 .withoutFiles(
-                                        heard.cluster(),
+                                        history,
                                         dependencies
                                                 .settings()
                                                 .backup()
@@ -135,13 +146,14 @@ public record RestorableRangesJob(BackupJobDependencies dependencies) implements
                                                 .retention(),
                                         context.wallClock()))
                 .orElse(StoredChangeListing.NONE)
-                .update(dependencies.store().snapshots(context.seen()), heard.cluster());
+                .update(snapshots, history, listing);
         MonotonicTime now = dependencies.clock().now();
         Read read = new Read(
                 history,
+                files,
                 heard,
                 now,
-                nextFull.orElse(now.plus(BETWEEN_FULL_READS.multipliedBy(1 + history.files() / FILES_PER_FULL_READ))));
+                nextFull.orElse(now.plus(BETWEEN_FULL_READS.multipliedBy(1 + files.files() / FILES_PER_FULL_READ))));
         return state -> new State(state.heard(), Optional.of(read), state.health());
     }
 

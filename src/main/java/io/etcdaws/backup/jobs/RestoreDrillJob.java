@@ -169,7 +169,9 @@ public record RestoreDrillJob(BackupJobDependencies dependencies) implements Bac
         ClusterId cluster =
                 ObservedCluster.toBackUp(context.seen()).orElseThrow().view().id();
         return snapshots
-                .newest(cluster, context.wallClock().plus(listing.ahead()))
+                .newest(
+                        snapshots.histories().presentOf(cluster),
+                        context.wallClock().plus(listing.ahead()))
                 .flatMap(snapshots::readable);
     }
 

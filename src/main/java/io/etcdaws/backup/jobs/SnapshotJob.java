@@ -2,6 +2,7 @@ package io.etcdaws.backup.jobs;
 
 import io.etcdaws.backup.BackupInventoryBuilder;
 import io.etcdaws.backup.BackupReader;
+import io.etcdaws.backup.rules.BackupHistories;
 import io.etcdaws.backup.rules.BackupStatus;
 import io.etcdaws.backup.rules.SnapshotListing;
 import io.etcdaws.backup.rules.SnapshotProvenance;
@@ -147,10 +148,14 @@ public record SnapshotJob(BackupJobDependencies dependencies) implements BackupJ
     private UnaryOperator<State> look(SnapshotListing known, Optional<Snapshot> saved, BackupJobContext context)
             throws IOException {
         SnapshotRepository snapshots = dependencies.store().snapshots(context.seen());
+
         // The store is asked first, or the wait for a slow store would count as a difference of the clocks.
         Instant ofStore = snapshots.now();
-        SnapshotListing listing =
-                list(snapshots, known, Duration.between(dependencies.clock().wallClock(), ofStore), saved, context);
+        Duration ahead = Duration.between(dependencies.clock().wallClock(), ofStore);
+        if (known.equals(SnapshotListing.NONE)) {
+            dependencies.historyKeeper(snapshots, context.seen()).checkBeforeSnapshot();
+        }
+        SnapshotListing listing = list(snapshots, known, ahead, saved, context);
         return state -> isDue(listing, context) && turn(context).eligible()
                 ? new State(
                         listing,
@@ -171,8 +176,7 @@ public record SnapshotJob(BackupJobDependencies dependencies) implements BackupJ
             BackupJobContext context)
             throws IOException {
         ClusterId cluster = cluster(context);
-        List<SnapshotId> ids =
-                snapshots.unmarked().filter(id -> id.cluster().equals(cluster)).toList();
+        List<SnapshotId> ids = snapshots.listUnmarked().presentOf(cluster);
         NewestSnapshot newest =
                 snapshots.newest(ids.stream(), dependencies.clock().wallClock().plus(ahead));
         SnapshotListing listing = known.next(cluster, context.now(), ahead, ids, newest.readable());
@@ -187,10 +191,18 @@ public record SnapshotJob(BackupJobDependencies dependencies) implements BackupJ
         Observation seen = context.seen();
         SnapshotListing known = before.listing();
         SnapshotRepository snapshots = dependencies.store().snapshots(seen);
-        Instant now = snapshots.now(); // This node's clock may have stepped since the listing.
+        BackupHistories histories = dependencies.historyKeeper(snapshots, seen).checkBeforeSnapshot();
+        ClusterId history = histories.presentOf(cluster(context));
+        Instant now = snapshots.now();
+        // This node's clock may have stepped since the listing.
         MonotonicTime here = dependencies.clock().now();
-        Instant name = SnapshotSchedule.lastDue(now, interval());
-        SnapshotId due = new SnapshotId(cluster(context), name);
+        Instant lastDue = SnapshotSchedule.lastDue(now, interval());
+        // The first snapshot of a history must sort after those of the history before.
+        Instant name = histories
+                .beginOf(history)
+                .filter(it -> it.isAfter(lastDue) && !it.isAfter(now))
+                .orElse(lastDue);
+        SnapshotId due = new SnapshotId(history, name);
         if (known.isUpToDate(interval(), now.minus(known.ahead()))) {
             log.warn(
                     "the store's clock has stepped back, so the names of snapshots are out of order. Saving one,"

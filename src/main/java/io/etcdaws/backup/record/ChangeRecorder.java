@@ -2,11 +2,13 @@ package io.etcdaws.backup.record;
 
 import io.etcdaws.backup.changes.RecordedKeyHash;
 import io.etcdaws.backup.changes.UploadSpillBuffer;
+import io.etcdaws.backup.rules.BackupHistories;
 import io.etcdaws.backup.rules.ChangeFileName;
 import io.etcdaws.backup.rules.ExtraSnapshotRules;
 import io.etcdaws.backup.rules.RecorderElection;
 import io.etcdaws.backup.rules.RecorderState;
 import io.etcdaws.backup.rules.WatchStallDetector;
+import io.etcdaws.backup.snapshot.HistoryKeeper;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.etcd.ClusterId;
@@ -22,7 +24,7 @@ import java.util.concurrent.CancellationException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Records the changes of one cluster when it is this node's turn, step by step. All methods block, and only one thread may call them. */
+/** Records the changes of one history of a cluster when it is this node's turn, step by step. All methods block, and only one thread may call them. */
 public final class ChangeRecorder {
     private static final Logger log = LoggerFactory.getLogger(ChangeRecorder.class);
 
@@ -40,7 +42,9 @@ public final class ChangeRecorder {
     /** Holds a finished batch until the store has taken it. */
     private record Sealed(ChangeFileName file, ChangeBatch batch) {}
 
+    private final SnapshotRepository snapshots;
     private final ClusterId cluster;
+    private final ClusterId history;
     private final Parts parts;
     private final RevisionFirstSeenTimes revisionFirstSeenTimes;
     private final ChangeTimestamper times;
@@ -53,6 +57,11 @@ public final class ChangeRecorder {
     private Optional<Sealed> sealed = Optional.empty();
     private boolean recordsHere;
     private boolean lacksSnapshot;
+
+    /** The last read through a quorum has given a lower revision than the store had before it. */
+    private boolean isBehindStore;
+
+    private ClusterId presentHistory;
     private Duration behind = Duration.ZERO;
 
     private MonotonicTime revisionToldAt;
@@ -61,16 +70,24 @@ public final class ChangeRecorder {
     private MonotonicTime nextLossCheck = MonotonicTime.LONG_AGO;
     private WatchStallDetector progress = new WatchStallDetector(0, MonotonicTime.LONG_AGO);
 
+    /** Begins with the cluster's first history, and finds a later one when it first looks into the store. */
     public ChangeRecorder(SnapshotRepository snapshots, ClusterId cluster, Parts parts) {
+        this(snapshots, cluster, cluster, parts);
+    }
+
+    private ChangeRecorder(SnapshotRepository snapshots, ClusterId cluster, ClusterId history, Parts parts) {
+        this.snapshots = snapshots;
         this.cluster = cluster;
+        this.history = history;
+        this.presentHistory = history;
         this.parts = parts;
         this.revisionToldAt = parts.clock().now();
         this.revisionFirstSeenTimes = new RevisionFirstSeenTimes(parts.clock());
         this.times = new ChangeTimestamper(snapshots, revisionFirstSeenTimes, parts.clock());
         this.keyHashSampler = new KeyHashSampler(parts.clock());
         this.requests = new ExtraSnapshotRequester(parts.clock());
-        this.saved = new SavedChangesPosition(snapshots, cluster, requests);
-        this.own = new RevisionsSavedByProcess(snapshots.changesOf(cluster));
+        this.saved = new SavedChangesPosition(snapshots, history, requests);
+        this.own = new RevisionsSavedByProcess(snapshots.changesOf(history));
     }
 
     public ExtraSnapshotRequester requests() {
@@ -81,10 +98,32 @@ public final class ChangeRecorder {
         return cluster;
     }
 
+    /** Notes that another job has seen a snapshot of this history. */
+    public void sawSnapshotOf(ClusterId other) {
+        if (other.equals(BackupHistories.successorOf(presentHistory))) {
+            presentHistory = other;
+        }
+    }
+
+    /** Returns this recorder. If its history has been abandoned, it ends, and the result is a recorder for the new history. */
+    public ChangeRecorder inPresentHistory() throws IOException {
+        if (presentHistory.equals(history)) {
+            return this;
+        }
+        close();
+        return new ChangeRecorder(snapshots, cluster, presentHistory, parts);
+    }
+
+    private boolean isAbandonedIn(BackupHistories histories) {
+        presentHistory = histories.presentOf(cluster);
+        return !presentHistory.equals(history);
+    }
+
     public RecorderState state(Optional<RecorderState.Failure> failure) {
         boolean isCurrent = recording.isPresent() || failure.isPresent();
         return new RecorderState(
                 cluster,
+                history,
                 recording.isPresent(),
                 saved.newest(),
                 isCurrent ? unsavedFor() : behind,
@@ -150,17 +189,26 @@ public final class ChangeRecorder {
             position = Optional.empty();
         }
         position.ifPresentOrElse(it -> times.confirmed(it.revision(), asked), times::unconfirmed);
+        isBehindStore =
+                position.filter(it -> it.revision() < saved.highestRevision()).isPresent();
         return position;
     }
 
-    public void proceed(ChangeSource member, long ofMember, RecorderElection turn) throws IOException {
+    public void proceed(ChangeSource member, long ofMember, RecorderElection turn, HistoryKeeper keeper)
+            throws IOException {
         revisionFirstSeenTimes.saw(ofMember);
         revisionToldAt = parts.clock().now();
         if (recording.isPresent()) {
-            supervise(recording.get(), member, ofMember, turn);
+            supervise(recording.get(), member, ofMember, turn, keeper);
+        }
+        if (isBehindStore && !turn.differs() && !isAbandonedIn(keeper.beginIfBehind()) && recording.isEmpty()) {
+            saved.forget();
+        }
+        if (!presentHistory.equals(history)) {
+            return;
         }
         if (recording.isEmpty()) {
-            standBy(member, ofMember, turn);
+            standBy(member, ofMember, turn, keeper);
         }
 
         // These checks come last, so that the changes are recorded even if a check fails.
@@ -205,7 +253,8 @@ public final class ChangeRecorder {
         }
     }
 
-    private void supervise(WatchReader current, ChangeSource member, long ofMember, RecorderElection turn)
+    private void supervise(
+            WatchReader current, ChangeSource member, long ofMember, RecorderElection turn, HistoryKeeper keeper)
             throws IOException {
         Optional<Exception> end = current.end();
         MonotonicTime now = parts.clock().now();
@@ -215,7 +264,10 @@ public final class ChangeRecorder {
         }
         save(current, member, turn);
         close();
-        if (end.orElse(null) instanceof WatchReader.Gap gap) {
+        if (end.orElse(null) instanceof WatchReader.OtherChanges
+                && keeper.beginIfMostDiffer(history, saved.revision())) {
+            presentHistory = BackupHistories.successorOf(history);
+        } else if (end.orElse(null) instanceof WatchReader.Gap gap) {
             long before = saved.revision();
             saved.refresh();
             if (saved.revision() == before) {
@@ -230,9 +282,13 @@ public final class ChangeRecorder {
         }
     }
 
-    private void standBy(ChangeSource member, long ofMember, RecorderElection turn) throws IOException {
+    private void standBy(ChangeSource member, long ofMember, RecorderElection turn, HistoryKeeper keeper)
+            throws IOException {
         lacksSnapshot = false;
         if (!isNeeded(turn)) {
+            return;
+        }
+        if (saved.revision() == 0 && isAbandonedIn(snapshots.historiesOf(cluster))) {
             return;
         }
         saved.refreshRecent();
@@ -244,7 +300,10 @@ public final class ChangeRecorder {
         boolean goesOn = recordsHere && turn.eligible();
         recordsHere = goesOn;
         lacksSnapshot = saved.revision() == 0;
-        if (!lacksSnapshot && (goesOn || turn.hasCome(behind, parts.interval()))) {
+        boolean begins = !lacksSnapshot && (goesOn || turn.hasCome(behind, parts.interval()));
+        if (begins
+                && !isAbandonedIn(
+                        saved.highestRevision() > ofMember ? keeper.beginIfBehind() : snapshots.historiesOf(cluster))) {
             begin(member, ofMember, turn);
         }
     }
@@ -262,7 +321,7 @@ public final class ChangeRecorder {
         }
         times.compareClocks();
         recording = Optional.of(
-                WatchReader.start(member, cluster, saved.revision(), ofMember, saved.overlap(), times, parts));
+                WatchReader.start(member, cluster, history, saved.revision(), ofMember, saved.overlap(), times, parts));
         times.watchBegins();
         confirm(member);
         progress = new WatchStallDetector(0, parts.clock().now());

@@ -67,6 +67,17 @@ final class SavedChangesPosition {
         return newest.map(ChangeFileName::last).orElse(snapshotRevision);
     }
 
+    /** The highest revision that this node has seen in the store. */
+    long highestRevision() {
+        return Math.max(revision(), snapshotRevision);
+    }
+
+    /** Makes the next {@link #refresh} begin anew, in case the files that this node remembers are gone. */
+    void forget() {
+        newest = Optional.empty();
+        snapshotRevision = 0;
+    }
+
     /** For the watch that begins after {@link #takeOver}. */
     WatchOverlapCheck overlap() {
         return overlap;
@@ -108,11 +119,8 @@ final class SavedChangesPosition {
         own.clear();
         overlap = new WatchOverlapCheck();
         if (revision() > ofMember) {
-            String ahead = "the store has revision " + revision() + " of cluster " + files.cluster()
-                    + ", but this member has only " + ofMember + ". If an earlier cluster had the same id, move "
-                    + files + " away";
-            newest = Optional.empty();
-            throw new IOException(ahead);
+            throw new IOException("the store has revision " + revision() + " of cluster " + files.cluster()
+                    + ", but this member has only " + ofMember);
         }
         readSnapshotRevision();
         if (!requests.isPending()) {

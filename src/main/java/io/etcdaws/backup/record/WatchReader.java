@@ -21,14 +21,21 @@ final class WatchReader implements Closeable {
     private static final Duration FOR_A_REVISION = Duration.ofSeconds(1);
 
     /** The next revision cannot be recorded, now or later. The log shows the message after the word "because". */
-    static final class Gap extends IOException {
+    static class Gap extends IOException {
         Gap(String because) {
             super(because);
         }
     }
 
+    /** The member has other changes in the last saved revision than the backup. */
+    static final class OtherChanges extends Gap {
+        OtherChanges(long revision) {
+            super("etcd has other changes in revision " + revision + " than the backup");
+        }
+    }
+
     private final EtcdWatch watch;
-    private final ClusterId cluster;
+    private final ClusterId history;
     private final ChangeTimestamper times;
     private final LeaseTtlRecorder leases;
     private final ChangesAwaitingLeases waiting;
@@ -51,7 +58,7 @@ final class WatchReader implements Closeable {
 
     private WatchReader(
             EtcdWatch watch,
-            ClusterId cluster,
+            ClusterId history,
             long after,
             long ofMember,
             WatchOverlapCheck overlap,
@@ -61,12 +68,12 @@ final class WatchReader implements Closeable {
             throws IOException {
         this.watch = watch;
         this.caughtUpAt = ofMember;
-        this.cluster = cluster;
+        this.history = history;
         this.times = times;
         this.leases = leases;
         this.waiting = new ChangesAwaitingLeases(leases);
         this.limits = limits;
-        this.batch = new ChangeBatch(cluster, after, limits);
+        this.batch = new ChangeBatch(history, after, limits);
         this.received = after;
         this.reader = Threads.start("etcd-aws-watch", () -> {
             try (watch) {
@@ -80,6 +87,7 @@ final class WatchReader implements Closeable {
     static WatchReader start(
             ChangeSource member,
             ClusterId cluster,
+            ClusterId history,
             long after,
             long ofMember,
             WatchOverlapCheck overlap,
@@ -96,7 +104,7 @@ final class WatchReader implements Closeable {
         }
         return new WatchReader(
                 watch,
-                cluster,
+                history,
                 after,
                 ofMember,
                 overlap,
@@ -130,7 +138,7 @@ final class WatchReader implements Closeable {
             if (taken.isEmpty()) {
                 return Optional.empty();
             }
-            batch = new ChangeBatch(cluster, taken.last(), limits);
+            batch = new ChangeBatch(history, taken.last(), limits);
             return Optional.of(taken);
         } finally {
             lock.unlock();

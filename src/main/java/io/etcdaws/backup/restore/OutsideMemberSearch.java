@@ -37,7 +37,8 @@ record OutsideMemberSearch(RestorePorts ports, DataDirectorySwap data, RestoreIn
      */
     List<InventoryEntry> find(RestoreCandidate chosen, Observation seen) throws CommandFailedException {
         List<InventoryEntry> findings = new ArrayList<>();
-        for (ClusterId cluster : Stream.concat(inventory.newestCluster().stream(), chosen.version().cluster().stream())
+        for (ClusterId cluster : Stream.concat(
+                        inventory.newestCluster().stream(), inventory.inCluster(chosen).cluster().stream())
                 .distinct()
                 .toList()) {
             List<RestoreCandidate> listing = inventory.listing(cluster);
@@ -49,7 +50,7 @@ record OutsideMemberSearch(RestorePorts ports, DataDirectorySwap data, RestoreIn
             if (OutsideMemberRules.showTermination(latest)) {
                 findings.add(new InventoryEntry.Terminated(cluster));
             }
-            if (chosen.version().isOf(cluster)) {
+            if (inventory.inCluster(chosen).isOf(cluster)) {
                 lists.stream()
                         .flatMap(it -> it.found().stream().map(RestoreCandidate.KnownMember::address))
                         .distinct()

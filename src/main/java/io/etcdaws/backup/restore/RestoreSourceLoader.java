@@ -257,7 +257,7 @@ final class RestoreSourceLoader {
         }
         return data.kind() == RestoreCandidate.Kind.CHANGES
                 ? base.continuedTo(data, Objects.requireNonNull(changes.get(data.baseName())))
-                : base;
+                : base.as(data);
     }
 
     /** Returns the {@linkplain NodeDataFinder#usersVersion version of the users} in the data, or empty if it cannot be read. The plan then has a warning. */

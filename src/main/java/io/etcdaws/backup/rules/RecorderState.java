@@ -7,6 +7,7 @@ import java.util.Optional;
 /**
  * What a node knows about the recording of its cluster's changes.
  *
+ * @param history the history of that cluster which the rest is about
  * @param recordsHere whether this node records. Otherwise the rest is as of its last look into the store
  * @param newest the last file in the store, if there is one
  * @param behind how long this node's member has had a change that the store lacks
@@ -16,6 +17,7 @@ import java.util.Optional;
  */
 public record RecorderState(
         ClusterId cluster,
+        ClusterId history,
         boolean recordsHere,
         Optional<ChangeFileName> newest,
         Duration behind,

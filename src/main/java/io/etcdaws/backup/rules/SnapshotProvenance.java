@@ -121,14 +121,17 @@ public record SnapshotProvenance(
 
     /** Of a snapshot that may have the same wrong values as one that a drill has refuted. */
     public SnapshotProvenance suspectLike(SnapshotId refuted) {
-        return new SnapshotProvenance(
-                member,
-                agreedAt,
-                true,
-                confirmation,
-                clusterTag,
-                Optional.of("no second member has confirmed it, and a drill has found other keys in snapshot " + refuted
-                        + " of the same member"));
+        return suspectBecause("no second member has confirmed it, and a drill has found other keys in snapshot "
+                + refuted + " of the same member");
+    }
+
+    /** Of a snapshot that does not belong to its history, so that no recorded changes must be added to it. */
+    public SnapshotProvenance misplaced() {
+        return suspectBecause("it was saved after its history had been abandoned");
+    }
+
+    private SnapshotProvenance suspectBecause(String why) {
+        return new SnapshotProvenance(member, agreedAt, true, confirmation, clusterTag, Optional.of(why));
     }
 
     public SnapshotProvenance asSuspect() {

@@ -1,5 +1,6 @@
 package io.etcdaws.backup.snapshot;
 
+import io.etcdaws.backup.rules.BackupHistories;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.SnapshotId;
 import io.etcdaws.platform.files.FileErrors;
@@ -18,7 +19,10 @@ import java.util.stream.Stream;
  * @param unlisted the clusters whose directory cannot be read
  */
 public record SnapshotCatalog(
-        List<Snapshot> readable, List<Unreadable> unreadable, Map<ClusterId, IOException> unlisted) {
+        List<Snapshot> readable,
+        List<Unreadable> unreadable,
+        Map<ClusterId, IOException> unlisted,
+        BackupHistories histories) {
     /** A snapshot that is damaged, comes from a later version, or that the store does not hand out. */
     public record Unreadable(SnapshotId id, IOException failure) {
         @Override

@@ -2,6 +2,7 @@ package io.etcdaws.backup.snapshot;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.etcdaws.backup.rules.BackupHistories;
 import io.etcdaws.backup.rules.BackupOwnershipRules;
 import io.etcdaws.backup.rules.DataStateVersion;
 import io.etcdaws.backup.rules.SnapshotPosition;
@@ -51,6 +52,10 @@ public final class SnapshotRepository {
 
     static final String DATA = ".db.gz";
     static final String DESCRIPTION = ".json";
+
+    /** Earlier versions take this file for the newest snapshot in an unknown format, so they do not restore an abandoned history as the latest. */
+    private static final String ABANDONED = ".abandoned";
+
     static final int LARGEST_DESCRIPTION_BYTES = 256 * SizeLimitedReader.KIB;
 
     static final Comparator<SnapshotId> NEWEST_FIRST =
@@ -89,6 +94,33 @@ public final class SnapshotRepository {
         return group;
     }
 
+    public BackupHistories histories() throws IOException {
+        return historiesIn(store.list(prefix));
+    }
+
+    /** Returns the histories of one cluster. Unlike {@link #histories}, it works although the directory of another cluster cannot be read. */
+    public BackupHistories historiesOf(ClusterId cluster) throws IOException {
+        List<String> names = new ArrayList<>();
+        for (ClusterId history = cluster; ; history = BackupHistories.successorOf(history)) {
+            names.addAll(store.list(prefix + history + "/"));
+            BackupHistories found = historiesIn(names);
+            if (!found.isAbandoned(history)) {
+                return found;
+            }
+        }
+    }
+
+    private BackupHistories historiesIn(List<String> names) {
+        return BackupHistories.of(ids(names, ABANDONED::equals));
+    }
+
+    void abandon(ClusterId history, String why) throws IOException {
+        store.writeText(
+                prefix + new SnapshotId(history, now()) + ABANDONED,
+                "This history was abandoned, because " + why + ". The backup goes on in "
+                        + BackupHistories.successorOf(history) + "\n");
+    }
+
     public ChangeFileDirectory changesOf(ClusterId cluster) {
         return new ChangeFileDirectory(store, prefix, cluster, revision -> firstRevisionFrom(cluster, revision));
     }
@@ -116,7 +148,9 @@ public final class SnapshotRepository {
 
     /** Returns the cluster with the newest file of a snapshot, usable or not, or else any cluster that has recorded changes. */
     public Optional<ClusterId> latestCluster() throws IOException {
-        Optional<ClusterId> saved = ids(any -> true).map(SnapshotId::cluster).findFirst();
+        List<String> names = store.list(prefix);
+        Optional<ClusterId> saved =
+                ids(names, any -> true).map(SnapshotId::cluster).findFirst().map(historiesIn(names)::clusterOf);
         return saved.isPresent() ? saved : recordedClusters().stream().findFirst();
     }
 
@@ -130,7 +164,12 @@ public final class SnapshotRepository {
 
     /** Returns the names of all snapshots, readable or not, the newest first. */
     public List<SnapshotId> list() throws IOException {
-        return ids(SnapshotRepository::isSnapshot).toList();
+        return listAll().ids();
+    }
+
+    public Listing listAll() throws IOException {
+        List<String> names = store.list(prefix);
+        return new Listing(ids(names, SnapshotRepository::isSnapshot).toList(), historiesIn(names));
     }
 
     private static boolean isSnapshot(String ending) {
@@ -165,7 +204,7 @@ public final class SnapshotRepository {
         group.filter().ifPresent(it -> it.correctBy(readable));
         readable.removeIf(it -> !group.has(it.id().cluster()));
         unreadable.removeIf(it -> !group.has(it.id().cluster()));
-        return new SnapshotCatalog(readable, unreadable, unlisted);
+        return new SnapshotCatalog(readable, unreadable, unlisted, historiesIn(names));
     }
 
     private record Description(Optional<Snapshot> snapshot, Optional<IOException> failure) {}
@@ -286,11 +325,30 @@ public final class SnapshotRepository {
 
     /** Returns the snapshots with both files that neither a mark nor a drill makes suspect, the newest first. */
     public Stream<SnapshotId> unmarked() throws IOException {
+        return listUnmarked().ids().stream();
+    }
+
+    /** Holds some snapshots, the newest first, and the histories. One request shows both. */
+    public record Listing(List<SnapshotId> ids, BackupHistories histories) {
+        public List<SnapshotId> of(ClusterId history) {
+            return ids.stream().filter(id -> id.cluster().equals(history)).toList();
+        }
+
+        public List<SnapshotId> presentOf(ClusterId cluster) {
+            return of(histories.presentOf(cluster));
+        }
+    }
+
+    public Listing listUnmarked() throws IOException {
         List<String> names = store.list(prefix);
         Set<SnapshotId> marked = new HashSet<>(marks.in(names));
         ids(names, DrillNotes.FAILED::equals).filter(drillNotes()::mayBeRefuted).forEach(marked::add);
         Set<SnapshotId> withData = ids(names, DATA::equals).collect(Collectors.toSet());
-        return ids(names, DESCRIPTION::equals).filter(id -> withData.contains(id) && !marked.contains(id));
+        return new Listing(
+                ids(names, DESCRIPTION::equals)
+                        .filter(id -> withData.contains(id) && !marked.contains(id))
+                        .toList(),
+                historiesIn(names));
     }
 
     /** Returns the snapshot of this name, unless it cannot be read or is suspect. */
@@ -324,7 +382,7 @@ public final class SnapshotRepository {
 
     /** Returns whether a file with this ending may come from a later version. */
     static boolean isUnknown(String ending) {
-        return !List.of(DATA, DESCRIPTION, DrillNotes.DRILLED, DrillNotes.FAILED)
+        return !List.of(DATA, DESCRIPTION, DrillNotes.DRILLED, DrillNotes.FAILED, ABANDONED)
                         .contains(ending)
                 && !SnapshotNameFiles.isName(ending);
     }

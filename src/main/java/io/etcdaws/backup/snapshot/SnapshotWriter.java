@@ -4,6 +4,7 @@ import io.etcdaws.backup.rules.SnapshotProvenance;
 import io.etcdaws.backup.snapshot.Snapshot.SnapshotMember;
 import io.etcdaws.backup.store.DirectoryStore;
 import io.etcdaws.backup.store.SnapshotStore;
+import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.SnapshotId;
 import io.etcdaws.platform.datadir.DamagedSnapshotException;
 import io.etcdaws.platform.etcd.MemberSnapshot;
@@ -108,12 +109,13 @@ public final class SnapshotWriter {
     /** Saves a snapshot. If the store loses the upload, or an incomplete snapshot has the name, it starts again with a new stream. */
     <E extends Exception> Result save(Origin<E> origin, Instant at, Instant now) throws IOException, E {
         Instant named = at;
+
         Supplier<Duration> elapsed = Threads.stopwatch();
         for (int uploads = 1; ; uploads++) {
             // Pruning goes by the store's clock, which may have jumped since the first upload.
             Instant ofStore = uploads == 1 ? now : snapshots.now();
             try (MemberSnapshot member = origin.open()) {
-                SnapshotId id = new SnapshotId(member.cluster(), named);
+                SnapshotId id = new SnapshotId(historyOf(member.cluster()), named);
                 Instant begun = Collections.max(List.of(ofStore, now.plus(elapsed.get())));
                 Optional<Result> result = write(id, member, now, begun);
                 if (result.isPresent()) {
@@ -181,6 +183,15 @@ public final class SnapshotWriter {
             return Optional.empty();
         }
         return Optional.of(new Result(saved, true, true));
+    }
+
+    /** A store that cannot list still gets the snapshot. If that goes into an abandoned history, a restore notices it by its time. */
+    private ClusterId historyOf(ClusterId cluster) {
+        try {
+            return snapshots.historiesOf(cluster).presentOf(cluster);
+        } catch (IOException e) {
+            return cluster;
+        }
     }
 
     /** A change of users raises no revision. A snapshot from before a restore is left out when the latest data is chosen. */

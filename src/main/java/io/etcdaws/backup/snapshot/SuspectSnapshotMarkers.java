@@ -4,6 +4,7 @@ import io.etcdaws.backup.rules.FailedDrill;
 import io.etcdaws.backup.rules.SnapshotProvenance;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.model.DataDirectory.Identity;
+import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.SnapshotId;
 import java.io.IOException;
 import java.time.Instant;
@@ -55,8 +56,10 @@ public record SuspectSnapshotMarkers(SnapshotStore store, String prefix) {
     /** Marks and returns the snapshots that a member has saved since it last agreed with the others. {@code agreedAt} is a time of the store's clock. */
     public static List<SnapshotId> markSuspect(
             SnapshotRepository snapshots, Identity differing, Optional<Instant> agreedAt) throws IOException {
-        List<Snapshot> own = snapshots.catalog().readable().stream()
-                .filter(it -> it.id().cluster().equals(differing.cluster()))
+        SnapshotCatalog catalog = snapshots.catalog();
+        ClusterId history = catalog.histories().presentOf(differing.cluster());
+        List<Snapshot> own = catalog.readable().stream()
+                .filter(it -> it.id().cluster().equals(history))
                 .filter(it -> it.provenance().member().equals(Optional.of(differing.member())))
                 .toList();
         List<SnapshotProvenance> all = own.stream().map(Snapshot::provenance).toList();

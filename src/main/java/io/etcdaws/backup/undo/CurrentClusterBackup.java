@@ -2,6 +2,7 @@ package io.etcdaws.backup.undo;
 
 import io.etcdaws.backup.BackupReader;
 import io.etcdaws.backup.changes.RevisionAtTimeFinder;
+import io.etcdaws.backup.rules.BackupHistories;
 import io.etcdaws.backup.rules.ChangeFileName;
 import io.etcdaws.backup.rules.TimeProof;
 import io.etcdaws.backup.rules.restore.PointInTime;
@@ -21,13 +22,44 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
-/** The part of a backup that {@code history} and {@code undo} read: they never go back behind a restore. */
-public record CurrentClusterBackup(BackupReader all, ClusterId cluster) {
+/** The part of a backup that {@code history} and {@code undo} read: the present history of a cluster. */
+public final class CurrentClusterBackup {
     public static final String NO_LOCATION = "etcd-aws.snapshot.location is not set (ETCD_AWS_SNAPSHOT_LOCATION)";
 
-    public ChangeFileDirectory changes() {
-        return all.changesOf(cluster);
+    private final BackupReader all;
+    private final ClusterId cluster;
+    private @Nullable BackupHistories histories;
+
+    /** Reads nothing yet, because an undo from etcd's own history must work while the store fails. */
+    public CurrentClusterBackup(BackupReader all, ClusterId cluster) {
+        this.all = all;
+        this.cluster = cluster;
+    }
+
+    public BackupReader all() {
+        return all;
+    }
+
+    private BackupHistories histories() throws IOException {
+        if (histories == null) {
+            histories = all.files().historiesOf(cluster);
+        }
+        return histories;
+    }
+
+    public ClusterId history() throws IOException {
+        return histories().presentOf(cluster);
+    }
+
+    public ChangeFileDirectory changes() throws IOException {
+        return all.changesOf(history());
+    }
+
+    /** Names what has ended an earlier history. */
+    String endOf(ClusterId earlier) throws IOException {
+        return histories().isAbandoned(earlier) ? "rollback of the cluster's data" : "restore";
     }
 
     /** The revision at a time, for an undo. A quorum has confirmed the present one since {@code now}. */
@@ -46,7 +78,7 @@ public record CurrentClusterBackup(BackupReader all, ClusterId cluster) {
                     toGoBack(PointInTime.at(time)));
         }
         try {
-            return all.finder(cluster, now, Optional.of(present))
+            return all.finder(history(), now, Optional.of(present))
                     .prove(time, patience, progress)
                     .proof()
                     .orElseThrow();
@@ -55,8 +87,9 @@ public record CurrentClusterBackup(BackupReader all, ClusterId cluster) {
             if (earlier.isPresent()) {
                 throw new CommandFailedException(
                         ExitCode.REFUSED,
-                        "undo cannot go back behind a restore. Cluster " + cluster + " has replaced cluster "
-                                + earlier.get() + ", and the backup knows it only after " + time,
+                        "undo cannot go back behind a " + endOf(earlier.get()) + ". Cluster " + history()
+                                + " has replaced cluster " + earlier.get() + ", and the backup knows it only after "
+                                + time,
                         toGoBack(PointInTime.at(time)));
             }
             throw new CommandFailedException(
@@ -69,33 +102,37 @@ public record CurrentClusterBackup(BackupReader all, ClusterId cluster) {
 
     /** Returns the cluster before this one, unless a snapshot shows that this one existed at that time already. */
     Optional<ClusterId> replacedSince(Instant time) throws IOException {
+        ClusterId history = history();
         List<SnapshotId> ids = all.files().list();
         return ids.stream()
                 .map(SnapshotId::cluster)
-                .filter(it -> !it.equals(cluster))
+                .filter(it -> !it.equals(history))
                 .findFirst()
                 .filter(any -> ids.stream()
-                        .filter(id -> id.cluster().equals(cluster) && !id.at().isAfter(time))
+                        .filter(id -> id.cluster().equals(history) && !id.at().isAfter(time))
                         .flatMap(id -> all.files().readable(id).stream())
                         .allMatch(it -> it.takenAt().isAfter(time)));
     }
 
     /** Explains that a moment is before all that the backup has. */
     Problem whyNothingEarlier(PointInTime point) throws IOException {
-        List<Snapshot> own = all.trusted(cluster);
+        ClusterId history = history();
+        List<Snapshot> own = all.trusted(history);
         String begins = own.isEmpty()
-                ? all + " has no snapshot of cluster " + cluster
-                : "the oldest snapshot of cluster " + cluster + " has revision "
+                ? all + " has no snapshot of cluster " + history
+                : "the oldest snapshot of cluster " + history + " has revision "
                         + own.get(own.size() - 1).revision() + " at least, of "
                         + own.get(own.size() - 1).takenAt();
-        return all.files().list().stream()
-                .filter(id -> !id.cluster().equals(cluster))
-                .findFirst()
-                .map(id -> new Problem(
-                        begins + ". Before it, the group had cluster " + id.cluster()
-                                + ", and undo cannot go back behind a restore",
-                        toGoBack(point)))
-                .orElse(Problem.of(begins));
+        Optional<ClusterId> earlier = all.files().list().stream()
+                .map(SnapshotId::cluster)
+                .filter(it -> !it.equals(history))
+                .findFirst();
+        return earlier.isEmpty()
+                ? Problem.of(begins)
+                : new Problem(
+                        begins + ". Before it, the group had cluster " + earlier.get()
+                                + ", and undo cannot go back behind a " + endOf(earlier.get()),
+                        toGoBack(point));
     }
 
     private static Fix toGoBack(PointInTime point) {

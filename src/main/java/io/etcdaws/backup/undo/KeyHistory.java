@@ -9,6 +9,7 @@ import io.etcdaws.backup.rules.undo.KeyHistoryEntry;
 import io.etcdaws.backup.rules.undo.KeySelection;
 import io.etcdaws.backup.rules.undo.KeySet;
 import io.etcdaws.backup.rules.undo.TerminalEscaper;
+import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.platform.etcd.KeyChange;
 import io.etcdaws.platform.etcd.client.KeySpace;
 import io.etcdaws.platform.files.FileErrors;
@@ -82,8 +83,9 @@ public final class KeyHistory {
                 backup.isPresent() ? listRecorded(backup.get(), etcd, log, start) : OptionalLong.empty();
         if (recorded.isEmpty()) {
             note("there are no times, because "
-                    + backup.map(it -> "no changes are recorded in " + it.changes())
-                            .orElse(CurrentClusterBackup.NO_LOCATION)
+                    + (backup.isPresent()
+                            ? "no changes are recorded in " + backup.get().changes()
+                            : CurrentClusterBackup.NO_LOCATION)
                     + (since.isPresent() ? ". So --since has no effect" : ""));
         }
         if (etcd.isPresent()) {
@@ -102,10 +104,11 @@ public final class KeyHistory {
 
     private void noteRestore(CurrentClusterBackup backup, Instant since) {
         try {
-            backup.replacedSince(since)
-                    .ifPresent(old ->
-                            note("the history begins anew with each restore. The earlier changes belong to cluster "
-                                    + old + ", and are not listed"));
+            Optional<ClusterId> old = backup.replacedSince(since);
+            if (old.isPresent()) {
+                note("the history begins anew with each " + backup.endOf(old.get())
+                        + ". The earlier changes belong to cluster " + old.get() + ", and are not listed");
+            }
         } catch (IOException e) {
             // The changes may still be readable.
             note("cannot tell whether a restore has ended an earlier history: " + FileErrors.describe(e));
@@ -139,7 +142,7 @@ public final class KeyHistory {
         }
         Instant now = Threads.wallClock();
         Optional<Long> present = etcd.isPresent() ? Optional.of(etcd.get().revision()) : Optional.empty();
-        RevisionAtTimeFinder finder = backup.all().finder(backup.cluster(), now, present);
+        RevisionAtTimeFinder finder = backup.all().finder(backup.history(), now, present);
         long start = start(finder, since, first.get().first() - 1);
         backup.changes()
                 .suspectBetween(start, Long.MAX_VALUE)

@@ -62,7 +62,7 @@ public record KeysAtRevision(LastKeyStateCollector keys, String source) {
         private KeysAtRevision readBackup(CurrentClusterBackup from, long revision)
                 throws IOException, CommandFailedException {
             BackupInventoryBuilder stored = new BackupInventoryBuilder(from.all());
-            RestoreCandidateRanking ranking = stored.rankingAt(revision, from.cluster());
+            RestoreCandidateRanking ranking = stored.rankingAt(revision, from.history());
             Set<String> obstacles = new LinkedHashSet<>();
             Optional<IOException> storeFailure = Optional.empty();
             for (RestoreCandidate candidate : ranking.toReadKeysFrom()) {

@@ -42,7 +42,7 @@ record RecordedChangeReader(CurrentClusterBackup backup, UndoScratchSpace scratc
         scratch.clear();
         scratch.requireSpace(0);
         FetchedChanges read = backup.all()
-                .passOnChanges(backup.cluster(), after, last, present, scratch.directory(), dated(listener));
+                .passOnChanges(backup.history(), after, last, present, scratch.directory(), dated(listener));
         Optional<IOException> failure =
                 read.stop().flatMap(FetchedChanges.Stop::failure).filter(it -> !(it instanceof NoSuchFileException));
         if (failure.isPresent()) {

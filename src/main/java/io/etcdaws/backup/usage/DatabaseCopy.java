@@ -145,7 +145,7 @@ public record DatabaseCopy(
             return lastCompaction;
         }
         try {
-            return backup.get().trusted(cluster).stream()
+            return backup.get().trusted(backup.get().histories().presentOf(cluster)).stream()
                     .filter(it -> it.revision() > compacted)
                     .map(Snapshot::takenAt)
                     .min(Comparator.naturalOrder());

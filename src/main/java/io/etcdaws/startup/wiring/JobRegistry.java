@@ -214,8 +214,9 @@ public final class JobRegistry implements RoundListener {
                     .from(
                             SnapshotProvenance.of(seen, agreement()),
                             data -> SnapshotConfirmation.ofStopped(data.from(), earlier));
-            ClusterId cluster = seen.dataDirectory().cluster().orElseThrow();
-            return OnDemandSnapshotSaver.saveIfNewer(writer, backup.trusted(cluster), files::stoppedSnapshot)
+            ClusterId history =
+                    backup.histories().presentOf(seen.dataDirectory().cluster().orElseThrow());
+            return OnDemandSnapshotSaver.saveIfNewer(writer, backup.trusted(history), files::stoppedSnapshot)
                     .map(saved -> "saved the last snapshot " + saved.id() + " (revision " + saved.revision()
                             + ") from the files of the stopped etcd")
                     .orElse("the last snapshot has all writes of the stopped etcd");
@@ -225,6 +226,7 @@ public final class JobRegistry implements RoundListener {
     /** The last snapshot may be the only copy, so even a member whose data differs saves it, as a suspect one. */
     private String saveLast(Parts dependencies, Observation seen) throws IOException {
         try (LazySnapshotStore own = dependencies.store().another()) {
+            dependencies.historyKeeper(own.snapshots(seen), seen).checkBeforeSnapshot();
             Snapshot saved = OnDemandSnapshotSaver.save(
                     own.snapshots(seen)
                             .writer()

@@ -8,6 +8,7 @@ import io.etcdaws.Samples;
 import io.etcdaws.backup.changes.FetchedChangesTest;
 import io.etcdaws.backup.changes.UploadSpillBuffer;
 import io.etcdaws.backup.jobs.RecordingCluster.Program;
+import io.etcdaws.backup.rules.BackupHistories;
 import io.etcdaws.backup.rules.ChangeFileName;
 import io.etcdaws.backup.rules.RecordingHealth;
 import io.etcdaws.backup.store.FaultyStore;
@@ -632,13 +633,27 @@ class RecordChangesJobTest {
     }
 
     @Test
-    void recordsNothingIfTheStoreIsAheadOfTheMember() throws IOException {
+    void beginsANewHistoryIfTheClusterIsBehindTheStore() throws IOException {
         cluster.files.writeGap(new ChangeFileName(2, 900, Samples.T0, 0, true), "of an earlier cluster");
         Program program = cluster.start("a");
 
         cluster.busy(10);
 
         assertEquals(1, cluster.saved().size());
+        assertEquals(BackupHistories.successorOf(Samples.CLUSTER), program.state.history());
+        assertEquals(Optional.empty(), program.state.failure());
+    }
+
+    @Test
+    void aMemberWithoutQuorumThatIsBehindTheStoreRecordsNothingAndBeginsNoHistory() throws IOException {
+        cluster.files.writeGap(new ChangeFileName(2, 900, Samples.T0, 0, true), "of the other members");
+        etcd.isCutOff = true;
+        Program program = cluster.start("a");
+
+        cluster.busy(10);
+
+        assertEquals(1, cluster.saved().size());
+        assertEquals(BackupHistories.NONE, cluster.snapshots.histories());
         assertTrue(program.state.failure().orElseThrow().reason().startsWith("the store has revision 900"));
     }
 }

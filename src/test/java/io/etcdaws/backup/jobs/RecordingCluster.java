@@ -58,6 +58,7 @@ final class RecordingCluster implements AutoCloseable {
         OwnDataAgreement agreement = OwnDataAgreement.UNKNOWN;
         RecorderState state = new RecorderState(
                 new ClusterId(0),
+                new ClusterId(0),
                 false,
                 Optional.empty(),
                 Duration.ZERO,

@@ -51,6 +51,7 @@ class RestorableRangesJobTest {
                 seconds,
                 new RecorderState(
                         cluster,
+                        cluster,
                         true,
                         Optional.of(newest),
                         Duration.ZERO,
@@ -137,7 +138,7 @@ class RestorableRangesJobTest {
         store.files.keySet().removeIf(name -> name.contains("_21_"));
         Optional<ChangeFileName> lost = Optional.of(new ChangeFileName(21, 30, clock.instant(), 0, true));
         RecorderState report = new RecorderState(
-                cluster, true, Optional.of(newest), Duration.ZERO, Duration.ZERO, Optional.empty(), lost);
+                cluster, cluster, true, Optional.of(newest), Duration.ZERO, Duration.ZERO, Optional.empty(), lost);
 
         after(2, report);
         assertEquals(List.of("10-20"), spans());
@@ -156,6 +157,7 @@ class RestorableRangesJobTest {
         after(
                 2,
                 new RecorderState(
+                        new ClusterId(7),
                         new ClusterId(7),
                         true,
                         Optional.of(gap),

@@ -78,8 +78,13 @@ class SnapshotJobsTest {
         jobs = new JobBench(clock);
         jobs.store = store;
         jobs.drill = this::drill;
-        ChangeSource member =
-                JobBench.answering(ChangeSource.class, Map.of("snapshot", () -> EtcdException.await(stream())));
+        ChangeSource member = JobBench.answering(
+                ChangeSource.class,
+                Map.of(
+                        "snapshot",
+                        () -> EtcdException.await(stream()),
+                        "confirmed",
+                        () -> new ChangeSource.Confirmed(Samples.CLUSTER, 42)));
         jobs.client = JobBench.answering(MaintenanceClient.class, Map.of("changesOf", () -> member));
         jobs.start("snapshot", "extra-snapshot", "drill", "prune", "mark-suspect");
     }

@@ -153,7 +153,7 @@ class WatchReaderTest {
                 SnapshotRepository.of(new MemoryStore(), "etcd"), new RevisionFirstSeenTimes(clock), clock);
         ChangeRecorder.Parts parts =
                 new ChangeRecorder.Parts(Duration.ofSeconds(5), clock, UploadSpillBuffer.Limits.USUAL);
-        return WatchReader.start(etcd, Samples.CLUSTER, 1, 1, new WatchOverlapCheck(), times, parts);
+        return WatchReader.start(etcd, Samples.CLUSTER, Samples.CLUSTER, 1, 1, new WatchOverlapCheck(), times, parts);
     }
 
     private void awaitRequests(int count) {

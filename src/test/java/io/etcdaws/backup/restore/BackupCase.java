@@ -3,6 +3,7 @@ package io.etcdaws.backup.restore;
 import io.etcdaws.Samples;
 import io.etcdaws.backup.changes.ChangeFileWriter;
 import io.etcdaws.backup.changes.RecordedKeyHash;
+import io.etcdaws.backup.rules.BackupHistories;
 import io.etcdaws.backup.rules.ChangeFileName;
 import io.etcdaws.backup.rules.SnapshotConfirmation;
 import io.etcdaws.backup.rules.SnapshotProvenance;
@@ -73,17 +74,22 @@ enum BackupCase {
     SIGN_OF_LIFE_AT_33,
     FRESH_SIGN_OF_LIFE_AT_33,
     LATER_CLUSTER_HAS_ONLY_A_SIGN_OF_LIFE,
-    NEWEST_HAS_22_AND_NO_CHANGES;
+    NEWEST_HAS_22_AND_NO_CHANGES,
+    ROLLED_BACK_TO_15,
+    ROLLED_BACK_WITHOUT_A_NEW_SNAPSHOT,
+    ROLLED_BACK_AND_AN_EARLIER_RELEASE_HAS_SAVED_32;
 
     static final String OTHER_KEYS =
             "the restored keys differ from the cluster's (compared with b). To fix: find the member whose data differs";
 
     private static final ClusterId EARLIER = new ClusterId(0xc0);
     private static final ClusterId LATER = new ClusterId(0xc2);
+    static final ClusterId NEW_HISTORY = BackupHistories.successorOf(Samples.CLUSTER);
 
     static Instant timeOf(ClusterId cluster, long revision) {
         return Samples.T0
                 .plus(Duration.ofDays(cluster.equals(EARLIER) ? -1 : 0))
+                .plus(Duration.ofMinutes(cluster.equals(NEW_HISTORY) ? 16 : 0))
                 .plusSeconds(60 * revision);
     }
 
@@ -173,8 +179,27 @@ enum BackupCase {
             case SIGN_OF_LIFE_AT_33 -> signOfLife(store, Samples.CLUSTER, 33, timeOf(Samples.CLUSTER, 33));
             case FRESH_SIGN_OF_LIFE_AT_33 -> signOfLife(store, Samples.CLUSTER, 33, GroupCase.NOW.minusSeconds(5));
             case LATER_CLUSTER_HAS_ONLY_A_SIGN_OF_LIFE -> signOfLife(store, LATER, 51, timeOf(LATER, 51));
+            case ROLLED_BACK_WITHOUT_A_NEW_SNAPSHOT -> abandon(store);
+            case ROLLED_BACK_TO_15 -> rollBack(store);
+            case ROLLED_BACK_AND_AN_EARLIER_RELEASE_HAS_SAVED_32 -> {
+                rollBack(store);
+                snapshot(store, Samples.CLUSTER, 32, false);
+            }
             default -> {}
         }
+    }
+
+    private static void abandon(Path store) throws IOException {
+        Files.createFile(store.resolve("etcd/" + idOf(31) + ".abandoned"));
+    }
+
+    /** The new history leads from revision 15 to 20, and has a sign of life on each side of its beginning. */
+    private void rollBack(Path store) throws IOException {
+        abandon(store);
+        snapshot(store, NEW_HISTORY, 15, false);
+        changes(store, NEW_HISTORY, 16);
+        signOfLife(store, Samples.CLUSTER, 30, timeOf(Samples.CLUSTER, 30));
+        signOfLife(store, Samples.CLUSTER, 20, timeOf(NEW_HISTORY, 20));
     }
 
     private static void failDrill(Path store, String why) throws IOException {

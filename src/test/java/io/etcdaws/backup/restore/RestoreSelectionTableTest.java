@@ -12,6 +12,7 @@ import io.etcdaws.backup.rules.restore.RestoreRequest;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.etcd.SnapshotId;
 import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.config.SnapshotLocations;
@@ -117,6 +118,10 @@ class RestoreSelectionTableTest {
         names.clear();
         names.put("file://" + location + "/etcd", "URL");
         names.put(directory.resolve("file.db").toString(), "FILE");
+        names.put(
+                new SnapshotId(BackupCase.NEW_HISTORY, BackupCase.timeOf(BackupCase.NEW_HISTORY, 15)).toString(),
+                "new-s15");
+        names.put(BackupCase.NEW_HISTORY.toString(), "new");
         LongStream.of(10, 20, 32).forEach(it -> names.put(BackupCase.idOf(it).toString(), "s" + it));
     }
 

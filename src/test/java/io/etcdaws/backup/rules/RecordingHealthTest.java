@@ -57,6 +57,7 @@ class RecordingHealthTest {
     private static RecorderState report(int behind, int revisionAge, Optional<RecorderState.Failure> failure) {
         return new RecorderState(
                 new ClusterId(1),
+                new ClusterId(1),
                 true,
                 Optional.empty(),
                 Duration.ofSeconds(behind),

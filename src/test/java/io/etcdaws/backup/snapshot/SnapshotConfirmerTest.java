@@ -209,7 +209,15 @@ class SnapshotConfirmerTest {
                         case "hash" -> hash(((PeerState.Serving) state).self(), (Long) arguments[1]);
                         case "status" -> CompletableFuture.completedFuture(status(((PeerState.Serving) state).self()));
                         case "snapshot" -> CompletableFuture.completedFuture(stream());
-                        case "changesOf" -> JobBench.answering(ChangeSource.class, Map.of("snapshot", this::stream));
+                        case "changesOf" ->
+                            JobBench.answering(
+                                    ChangeSource.class,
+                                    Map.of(
+                                            "snapshot",
+                                            this::stream,
+                                            "confirmed",
+                                            () -> new ChangeSource.Confirmed(
+                                                    Samples.CLUSTER, revisionOf(((PeerState.Serving) state).self()))));
                         default -> throw new AssertionError(call.getName());
                     };
                 });

@@ -413,7 +413,8 @@ class HealthChecksTest {
         DataStateVersion version = new DataStateVersion(Optional.of(new ClusterId(0xa1)), 500, Samples.T0);
         orphaned = Optional.of(new OrphanedSnapshots(
                 new RestoreCandidate("s500", "s500", RestoreCandidate.Kind.SNAPSHOT, version, List.of()),
-                RestoreRequest.of("s500")));
+                RestoreRequest.of("s500"),
+                false));
         assertFails(scene(), "snapshots: restore s500 (revision 500");
     }
 

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.etcdaws.backup.changes.UploadSpillBuffer;
 import io.etcdaws.backup.record.ChangeRecorder;
 import io.etcdaws.backup.rules.RecorderElection;
+import io.etcdaws.backup.snapshot.HistoryKeeper;
 import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.backup.store.FaultyStore;
@@ -14,6 +15,7 @@ import io.etcdaws.it.LabGroup;
 import io.etcdaws.it.LabNode;
 import io.etcdaws.it.Processes.Result;
 import io.etcdaws.it.WholeProgramTest;
+import io.etcdaws.membership.rules.Scene;
 import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.platform.config.Defaults;
 import io.etcdaws.platform.etcd.EtcdSettings;
@@ -65,7 +67,11 @@ class ProvenMomentIT extends WholeProgramTest {
                         Duration.ZERO,
                         new SystemMonotonicClock(() -> Instant.now().plus(recorderAhead), System::nanoTime),
                         UploadSpillBuffer.Limits.USUAL));
-        recorder.proceed(member, member.position().revision(), FIRST);
+        recorder.proceed(
+                member,
+                member.position().revision(),
+                FIRST,
+                new HistoryKeeper(snapshots, Scene.running("a", "a leader").observation(), any -> member));
     }
 
     @AfterEach

@@ -121,17 +121,19 @@ public record JobInvariants(Simulation world) {
             written.stream()
                     .map(Written::cluster)
                     .distinct()
-                    .filter(it -> file.contains("/" + it + "/"))
-                    .forEach(cluster -> check(cluster, file));
+                    .forEach(cluster -> StoredBackup.historiesOf(world.store.files, cluster).stream()
+                            .map(history -> "/" + history + "/")
+                            .filter(file::contains)
+                            .forEach(directory -> check(cluster, directory, file)));
         }
 
-        private void check(ClusterId cluster, String file) {
+        private void check(ClusterId cluster, String directory, String file) {
             Map<String, byte[]> rest = new HashMap<>(world.store.files);
             rest.keySet().removeAll(world.store.orphans);
-            NavigableSet<Long> lost = new StoredBackup(rest, cluster).restorable();
+            NavigableSet<Long> lost = new StoredBackup(rest, directory).restorable();
             long newest = lost.isEmpty() ? 0 : lost.last();
             rest.remove(file);
-            lost.removeAll(new StoredBackup(rest, cluster).restorable());
+            lost.removeAll(new StoredBackup(rest, directory).restorable());
             long begin = world.store.age() - JobPorts.RETENTION.toMillis();
             boolean needed = lost.stream()
                     .anyMatch(revision -> revision == newest

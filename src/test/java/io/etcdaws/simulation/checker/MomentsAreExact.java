@@ -47,7 +47,7 @@ public final class MomentsAreExact extends Invariant {
             this(
                     command,
                     question,
-                    data.version().cluster().orElseThrow(),
+                    stored.clusterOf(data.version().cluster().orElseThrow()),
                     data.version().revision(),
                     data.name(),
                     stored);

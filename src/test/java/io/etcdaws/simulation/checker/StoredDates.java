@@ -14,6 +14,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -29,7 +30,21 @@ public record StoredDates(Map<String, byte[]> files) {
     }
 
     private Stream<Map.Entry<String, byte[]>> of(ClusterId cluster) {
-        return files.entrySet().stream().filter(it -> it.getKey().contains("/" + cluster + "/"));
+        Collection<ClusterId> histories = StoredBackup.historiesOf(files, cluster);
+        return files.entrySet().stream()
+                .filter(it -> histories.stream().anyMatch(id -> it.getKey().contains("/" + id + "/")));
+    }
+
+    /** The cluster that has had a history. Its first history has its id. */
+    ClusterId clusterOf(ClusterId history) {
+        return files.keySet().stream()
+                .filter(it -> it.endsWith(".abandoned"))
+                .map(it -> ClusterId.parseHex(it.split("/", -1)[1]))
+                .filter(it -> !it.equals(history)
+                        && StoredBackup.historiesOf(files, it).contains(history))
+                .findAny()
+                .map(this::clusterOf)
+                .orElse(history);
     }
 
     /** The snapshots among which a time chooses, each with the latest time at which its data may have been read. */

@@ -97,7 +97,9 @@ public final class WrongSnapshotsAreMarked extends Invariant {
         return world.aws.desired > 0
                 && world.aws.inGroup().allMatch(it -> it.restore == null)
                 && world.leader()
-                        .filter(leader -> file.contains("/" + leader.disk.cluster + "/"))
+                        .filter(leader -> file.contains("/"
+                                + StoredBackup.historiesOf(world.store.files, leader.disk.cluster)
+                                        .getLast() + "/"))
                         .filter(leader -> leader.state()
                                 .hasQuorumOf(voter ->
                                         world.etcd.processesOf(voter.id()).anyMatch(right.and(counts))))

@@ -4,10 +4,12 @@ import io.etcdaws.backup.rules.ExtraSnapshotRequest;
 import io.etcdaws.backup.rules.RecorderElection;
 import io.etcdaws.backup.rules.RecorderState;
 import io.etcdaws.backup.rules.SnapshotListing;
+import io.etcdaws.backup.rules.SnapshotPosition;
 import io.etcdaws.backup.rules.SnapshotSchedule;
 import io.etcdaws.backup.rules.recovery.LastSignsOfLife;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.OwnDataAgreement;
+import io.etcdaws.model.etcd.SnapshotId;
 import io.etcdaws.model.time.MonotonicTime;
 import java.util.List;
 import java.util.Optional;
@@ -153,7 +155,12 @@ public record BackupFacts<S>(
         return Stream.concat(ofRecorder.stream(), ofDrill.stream()).toList();
     }
 
-    // The job "record" uses this rule.
+    // The job "record" uses these rules.
+
+    /** Returns the newest snapshot of the last listing. It shows the recorder a new history that another node or a command has begun. */
+    public Optional<SnapshotId> newestListed() {
+        return scheduled.flatMap(it -> it.listing().newest()).map(SnapshotPosition::id);
+    }
 
     public List<ExtraSnapshotRequest> fulfilledRequests() {
         return extra.map(ExtraSnapshots::fulfilled).orElse(List.of());

@@ -145,7 +145,7 @@ public record AutomaticRecoveryRules(
                 now,
                 data.isStored() ? AutomaticRecoveryRecord.Source.BACKUP : AutomaticRecoveryRecord.Source.MEMBER,
                 data.version().revision(),
-                life.completeUntil(data.version()).orElseThrow(),
+                life.completeUntil(selection.inventory().inCluster(data)).orElseThrow(),
                 unseen.isAfter(lost) ? unseen : lost);
     }
 
@@ -291,9 +291,12 @@ public record AutomaticRecoveryRules(
 
     private Optional<Problem> ofAge(RestoreSelection selection, RestoreCandidate data) {
         Instant lastUnseen = lastUnseen(selection);
-        Optional<Instant> proven = life.completeUntil(data.version());
+        Optional<Instant> proven = life.completeUntil(selection.inventory().inCluster(data));
         boolean isOfLostCluster = proven.isPresent()
-                && data.version().isOf(life.latest().orElseThrow().cluster());
+                && selection
+                        .inventory()
+                        .inCluster(data)
+                        .isOf(life.latest().orElseThrow().cluster());
         Optional<Instant> complete = isOfLostCluster ? proven : Optional.empty();
         Optional<Duration> unproven = unprovenSince(complete, selection);
         if (unproven.filter(this::isWithinMaxLoss).isPresent()) {
@@ -378,7 +381,10 @@ public record AutomaticRecoveryRules(
         return selection
                 .inventory()
                 .all(RestoreCandidate.class)
-                .filter(it -> it.version().isOf(life.latest().orElseThrow().cluster()))
+                .filter(it -> selection
+                        .inventory()
+                        .inCluster(it)
+                        .isOf(life.latest().orElseThrow().cluster()))
                 .anyMatch(it -> it.name().equals(instance.value()) || (onOwnDisk && it.isOwnDatabase()));
     }
 

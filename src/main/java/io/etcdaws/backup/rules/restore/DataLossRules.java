@@ -60,7 +60,7 @@ final class DataLossRules {
                         inventory.all(InventoryEntry.Hidden.class).map(it -> hidden(it, data)),
                         unexamined(),
                         otherLocations(),
-                        laterCluster(data).stream(),
+                        abandoned(data).or(() -> laterCluster(data)).stream(),
                         doubts(data),
                         laterSuspect(data).stream(),
                         ranking.takesChanges() ? changes(data) : Stream.<DataLoss>empty(),
@@ -217,6 +217,15 @@ final class DataLossRules {
                                 "newer data may exist, because etcd-aws " + it.why(),
                                 need == Need.NOTHING ? Fix.NONE : TRY_AGAIN)),
                 inventory.all(InventoryEntry.Skipped.class).map(it -> DataLoss.unread(Need.NOTHING, it.why())));
+    }
+
+    /** Returns the loss of all that a cluster has written since it abandoned the history of this data. */
+    private Optional<DataLoss> abandoned(RestoreCandidate data) {
+        return data.version()
+                .cluster()
+                .flatMap(inventory.histories()::describeEnd)
+                .map(end -> DataLoss.newer(
+                        unlessDeliberate(intent, Need.ACCEPTED_LOSS), "this is not the cluster's latest data: " + end));
     }
 
     /**
@@ -438,7 +447,7 @@ final class DataLossRules {
             return Need.NOTHING;
         }
         return switch (later.proof()) {
-            case MISSING_FILE -> Need.CONFIRMATION;
+            case MISSING_FILE, MISPLACED_FILE -> Need.CONFIRMATION;
             case SIGN_OF_LIFE -> Need.UNSAVED_WRITES;
             case FRESH_SIGN_OF_LIFE -> isElsewhere() ? Need.NOTHING : Need.UNSAVED_WRITES;
         };

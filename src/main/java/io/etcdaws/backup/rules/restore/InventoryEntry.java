@@ -149,6 +149,9 @@ public sealed interface InventoryEntry
         public enum Proof {
             /** A file with the changes up to this revision was written, and is gone. */
             MISSING_FILE,
+
+            /** An earlier release has saved this revision in the history before, which it does not know to be abandoned. */
+            MISPLACED_FILE,
             SIGN_OF_LIFE,
             /** The sign of life is so young that its cluster may still serve, and save these changes in a moment. */
             FRESH_SIGN_OF_LIFE
@@ -164,9 +167,14 @@ public sealed interface InventoryEntry
         public String describe() {
             String revision = "revision " + version.revision() + " of cluster "
                     + version.cluster().orElseThrow() + " at " + version.at().truncatedTo(ChronoUnit.SECONDS);
-            return proof == Proof.MISSING_FILE
-                    ? "the newest files of the backup are lost: they led to " + revision
-                    : "the newest files of the backup are lost, or were not saved: a sign of life shows " + revision;
+            return switch (proof) {
+                case MISSING_FILE -> "the newest files of the backup are lost: they led to " + revision;
+                case MISPLACED_FILE ->
+                    "an earlier release has saved " + revision
+                            + " in an abandoned history, where only a snapshot can be restored by its id";
+                case SIGN_OF_LIFE, FRESH_SIGN_OF_LIFE ->
+                    "the newest files of the backup are lost, or were not saved: a sign of life shows " + revision;
+            };
         }
     }
 

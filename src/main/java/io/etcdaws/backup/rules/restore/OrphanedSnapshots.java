@@ -16,8 +16,9 @@ import java.util.Optional;
  * Describes a backup whose data the group's cluster lacks, because the group was created again with the same name and location.
  *
  * @param best the data with the highest revision of all earlier clusters, so that an empty cluster in between hides nothing
+ * @param isAbandoned whether that data is an earlier history of a cluster, which has lost those writes
  */
-public record OrphanedSnapshots(RestoreCandidate best, RestoreRequest request) {
+public record OrphanedSnapshots(RestoreCandidate best, RestoreRequest request, boolean isAbandoned) {
     /** The advised restore has {@code --replace}, because the new cluster serves by the time that the command is run. */
     public static final RestoreConsent TERMS = new RestoreConsent(RestoreRequest.LATEST.replacing(true), false, true);
 
@@ -54,7 +55,16 @@ public record OrphanedSnapshots(RestoreCandidate best, RestoreRequest request) {
                 .min()
                 .orElse(1);
         return ends.stream()
-                .flatMap(end -> end.best().map(it -> new OrphanedSnapshots(it, end.requestFor(it))).stream())
+                .flatMap(end -> end
+                        .best()
+                        .map(it -> new OrphanedSnapshots(
+                                it,
+                                end.requestFor(it),
+                                it.version()
+                                        .cluster()
+                                        .filter(end.inventory().histories()::isAbandoned)
+                                        .isPresent()))
+                        .stream())
                 .filter(it -> it.best().version().revision() > began)
                 .max(Comparator.<OrphanedSnapshots>comparingLong(
                                 it -> it.best().version().revision())
@@ -67,8 +77,13 @@ public record OrphanedSnapshots(RestoreCandidate best, RestoreRequest request) {
 
     public Problem problem() {
         return new Problem(
-                "the new cluster does not have the data of an earlier cluster of this group, whose backup is in the location. If you want a new cluster, ignore this; it is reported for "
-                        + NEW_FOR.toDays() + " days",
-                Fix.of("restore " + best + ". That loses all writes to the new cluster", request.commandLine()));
+                (isAbandoned
+                                ? "the cluster has lost writes that its backup still has, for example because a volume was rolled back. If you have intended that"
+                                : "the new cluster does not have the data of an earlier cluster of this group, whose backup is in the location. If you want a new cluster")
+                        + ", ignore this; it is reported for " + NEW_FOR.toDays() + " days",
+                Fix.of(
+                        "restore " + best + ". That loses all writes "
+                                + (isAbandoned ? "since then" : "to the new cluster"),
+                        request.commandLine()));
     }
 }

@@ -162,6 +162,10 @@ public record RestoreCandidate(
         return new RestoreCandidate(url, description, kind, version, members, own, isExact);
     }
 
+    RestoreCandidate with(DataStateVersion other) {
+        return new RestoreCandidate(name, description, kind, other, members, own, isExact);
+    }
+
     public RestoreCandidate at(long revision) {
         return new RestoreCandidate(
                 name,

@@ -13,7 +13,7 @@ import java.util.function.BinaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Sorts the data that a {@link RestoreIntent} may mean: the newest cluster first, and within each cluster the highest revision first. */
+/** Sorts the data that a {@link RestoreIntent} may mean: the newest cluster first, within a cluster the latest history, and within that the highest revision. */
 public final class RestoreCandidateRanking {
     private final RestoreIntent intent;
     private final RestoreInventory inventory;
@@ -29,7 +29,7 @@ public final class RestoreCandidateRanking {
                         inventory.candidates().filter(it -> !isUnused(it)).map(RestoreCandidate::version),
                         inventory.all(InventoryEntry.Recorded.class).map(InventoryEntry.Recorded::version))
                 .collect(Collectors.toMap(
-                        DataStateVersion::cluster, DataStateVersion::at, BinaryOperator.maxBy(Instant::compareTo)));
+                        this::clusterOf, DataStateVersion::at, BinaryOperator.maxBy(Instant::compareTo)));
         this.newestFirst = Comparator.comparing(this::isUnused).thenComparing(RestoreCandidate::version, this::compare);
         this.fitting = new PointInTimeClusterFinder(inventory, this::compare).of(intent.until());
         this.all = rank();
@@ -204,7 +204,7 @@ public final class RestoreCandidateRanking {
         if (!(intent instanceof RestoreIntent.Named named)) {
             return sorted;
         }
-        RestoreCandidate first = named.data();
+        RestoreCandidate first = inventory.placed(named.data());
         Stream<RestoreCandidate> standIns =
                 sorted.stream().filter(it -> !it.equals(first) && it.isOfSameCluster(first) && !isNewer(it, first));
         return Stream.concat(Stream.of(first), standIns).toList();
@@ -226,7 +226,7 @@ public final class RestoreCandidateRanking {
      */
     private boolean hasSurvived(RestoreCandidate data) {
         return inventory.group().stream()
-                .anyMatch(seen -> seen.tag().stream()
+                .anyMatch(seen -> inventory.tag().stream()
                         .anyMatch(tag ->
                                 data.version().cluster().filter(tag::names).isPresent()
                                         || tag.restore()
@@ -248,18 +248,29 @@ public final class RestoreCandidateRanking {
 
     /** Sorts the newer data first. The group's tag orders the clusters that it knows, and the time of their last data orders the others. */
     private int compare(DataStateVersion one, DataStateVersion other) {
-        if (one.cluster().isPresent() && one.cluster().equals(other.cluster()) && lastSeen.containsKey(one.cluster())) {
+        if (one.cluster().isPresent()
+                && one.cluster().equals(other.cluster())
+                && lastSeen.containsKey(clusterOf(one))) {
             return Long.compare(other.revision(), one.revision());
         }
         return Comparator.<DataStateVersion>comparingInt(it -> it.successorsIn(inventory.tag()))
                 .thenComparing(this::lastSeen, Comparator.reverseOrder())
-                .thenComparing(it -> it.cluster().toString())
+                .thenComparing(it -> clusterOf(it).toString())
+                .thenComparing(
+                        it -> it.cluster()
+                                .map(inventory.histories()::earlierThan)
+                                .orElse(0),
+                        Comparator.reverseOrder())
                 .thenComparing(DataStateVersion::revision, Comparator.reverseOrder())
                 .compare(one, other);
     }
 
     private Instant lastSeen(DataStateVersion data) {
-        return data.cluster().isEmpty() ? data.at() : lastSeen.getOrDefault(data.cluster(), data.at());
+        return data.cluster().isEmpty() ? data.at() : lastSeen.getOrDefault(clusterOf(data), data.at());
+    }
+
+    private Optional<ClusterId> clusterOf(DataStateVersion data) {
+        return data.cluster().map(inventory.histories()::clusterOf);
     }
 
     /**

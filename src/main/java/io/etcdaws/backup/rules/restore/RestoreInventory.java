@@ -1,5 +1,6 @@
 package io.etcdaws.backup.rules.restore;
 
+import io.etcdaws.backup.rules.BackupHistories;
 import io.etcdaws.backup.rules.DataStateVersion;
 import io.etcdaws.backup.rules.SnapshotProvenance;
 import io.etcdaws.backup.rules.restore.InventoryEntry.Distrust.Cause;
@@ -23,6 +24,8 @@ import java.util.stream.Stream;
 public final class RestoreInventory {
     private final Optional<String> location;
     private final Optional<Observation> group;
+    private final BackupHistories histories;
+    private final Optional<ClusterTag> tag;
     private final List<InventoryEntry> findings;
     private final Map<Class<?>, List<InventoryEntry>> byKind;
 
@@ -32,13 +35,44 @@ public final class RestoreInventory {
 
     /** Creates an inventory. Among equal candidates, the one that comes first in {@code findings} is preferred. */
     public RestoreInventory(Optional<String> location, Optional<Observation> group, List<InventoryEntry> findings) {
+        this(location, group, BackupHistories.NONE, findings);
+    }
+
+    public RestoreInventory(
+            Optional<String> location,
+            Optional<Observation> group,
+            BackupHistories histories,
+            List<InventoryEntry> findings) {
         this.location = location;
         this.group = group;
-        this.findings = List.copyOf(findings);
-        this.byKind = findings.stream().collect(Collectors.groupingBy(Object::getClass));
+        this.histories = histories;
+        this.tag = group.flatMap(Observation::tag).map(histories::inTag);
+        this.findings = findings.stream().map(this::placedEntry).toList();
+        this.byKind = this.findings.stream().collect(Collectors.groupingBy(Object::getClass));
         all(InventoryEntry.Flaw.class).forEach(it -> flaws.putIfAbsent(it.name(), it));
         all(InventoryEntry.Continuation.class)
                 .forEach(it -> continuations.putIfAbsent(it.snapshot().name(), it));
+    }
+
+    private InventoryEntry placedEntry(InventoryEntry entry) {
+        if (entry instanceof InventoryEntry.LogTail tail) {
+            return new InventoryEntry.LogTail(placed(tail.database()), tail.mostRevisions());
+        }
+        return entry instanceof RestoreCandidate data ? placed(data) : entry;
+    }
+
+    /** A node only knows the cluster of its data. That data belongs to the history in which it was last written. */
+    RestoreCandidate placed(RestoreCandidate data) {
+        return data.isOnNode() ? data.with(histories.placed(data.version())) : data;
+    }
+
+    public BackupHistories histories() {
+        return histories;
+    }
+
+    /** Returns the version of the data with the id of its cluster, for a comparison with members, their signs of life, or the group's tag. */
+    public DataStateVersion inCluster(RestoreCandidate data) {
+        return histories.ofCluster(data.version());
     }
 
     /** Returns the URL of the backup, or empty if there is no backup. */
@@ -57,7 +91,10 @@ public final class RestoreInventory {
 
     public RestoreInventory with(List<? extends InventoryEntry> more) {
         return new RestoreInventory(
-                location, group, Stream.concat(findings.stream(), more.stream()).toList());
+                location,
+                group,
+                histories,
+                Stream.concat(findings.stream(), more.stream()).toList());
     }
 
     /** Returns this inventory with a snapshot whose description was rebuilt from its data, in place of the finding that hid the snapshot. */
@@ -67,6 +104,7 @@ public final class RestoreInventory {
         return new RestoreInventory(
                         location,
                         group,
+                        histories,
                         findings.stream().filter(isItsName.negate()).toList())
                 .with(snapshot);
     }
@@ -75,8 +113,9 @@ public final class RestoreInventory {
         return byKind.getOrDefault(kind, List.of()).stream().map(kind::cast);
     }
 
+    /** Returns the group's tag {@linkplain BackupHistories#inTag with the ids of the histories}. */
     Optional<ClusterTag> tag() {
-        return group.flatMap(Observation::tag);
+        return tag;
     }
 
     /** Returns all data that was found, and the replays that are known to be possible. */
@@ -206,11 +245,13 @@ public final class RestoreInventory {
     /** Returns the data that has the latest member lists of a cluster: its newest snapshot, and all its data on the nodes. */
     public List<RestoreCandidate> listing(ClusterId cluster) {
         List<RestoreCandidate> same = all(RestoreCandidate.class)
-                .filter(it -> it.version().isOf(cluster))
+                .filter(it -> inCluster(it).isOf(histories.clusterOf(cluster)))
                 .toList();
         Optional<RestoreCandidate> snapshot = same.stream()
                 .filter(RestoreCandidate::isStored)
-                .max(Comparator.comparingLong(it -> it.version().revision()));
+                .max(Comparator.comparing((RestoreCandidate it) ->
+                                histories.earlierThan(it.version().cluster().orElseThrow()))
+                        .thenComparingLong(it -> it.version().revision()));
         return Stream.concat(snapshot.stream(), same.stream().filter(RestoreCandidate::isOnNode))
                 .toList();
     }
@@ -230,10 +271,11 @@ public final class RestoreInventory {
     /** Returns the group's most recent cluster among the candidates. Files and snapshots of other groups do not count. */
     public Optional<ClusterId> newestCluster() {
         return DataStateVersion.newestCluster(
-                candidates()
-                        .filter(it -> it.kind() != RestoreCandidate.Kind.GIVEN)
-                        .map(RestoreCandidate::version)
-                        .toList(),
-                tag());
+                        candidates()
+                                .filter(it -> it.kind() != RestoreCandidate.Kind.GIVEN)
+                                .map(RestoreCandidate::version)
+                                .toList(),
+                        tag())
+                .map(histories::clusterOf);
     }
 }

@@ -137,7 +137,7 @@ public final class RestoreSelection {
 
     /**
      * Returns a cluster from before the group was created again whose snapshot has a higher revision than the data, or empty if there is none. The
-     * new group's tag does not know such a cluster.
+     * new group's tag does not know such a cluster. An abandoned history counts, too.
      */
     public Optional<ClusterId> forgottenCluster(RestoreCandidate data) {
         return inventory()
@@ -145,7 +145,10 @@ public final class RestoreSelection {
                 .filter(it -> it.kind() == Kind.SNAPSHOT && !(intent() instanceof RestoreIntent.Named))
                 .map(RestoreCandidate::version)
                 .filter(it -> !it.cluster().equals(data.version().cluster())
-                        && !it.isKnownTo(inventory().tag()))
+                        && (!it.isKnownTo(inventory().tag())
+                                || it.cluster()
+                                        .filter(inventory().histories()::isAbandoned)
+                                        .isPresent()))
                 .filter(it -> it.revision() > data.version().revision())
                 .max(Comparator.comparingLong(DataStateVersion::revision))
                 .flatMap(DataStateVersion::cluster);
@@ -191,8 +194,10 @@ public final class RestoreSelection {
         return new ReplaceableRevisionLimit(
                 cluster,
                 Stream.concat(Stream.of(data), inventory().candidates())
+                        .filter(it -> it.isOnNode()
+                                ? inventory().inCluster(it).isOf(cluster)
+                                : it.version().isOf(inventory().histories().presentOf(cluster)))
                         .map(RestoreCandidate::version)
-                        .filter(it -> it.isOf(cluster))
                         .mapToLong(DataStateVersion::revision)
                         .reduce(1, Math::max));
     }
@@ -223,7 +228,7 @@ public final class RestoreSelection {
                         now.stream()
                                 .filter(InventoryEntry.Outsider.class::isInstance)
                                 .map(InventoryEntry.Outsider.class::cast),
-                        data)
+                        inventory().inCluster(data))
                 .filter(it -> !intent().consent().accept(it.need()))
                 .findFirst();
     }
@@ -236,7 +241,8 @@ public final class RestoreSelection {
         if (!(intent() instanceof RestoreIntent.Latest)) {
             return Optional.empty();
         }
-        List<RestoreCandidate> members = running.get();
+        List<RestoreCandidate> members =
+                running.get().stream().map(inventory()::placed).toList();
         RestoreCandidateRanking now =
                 new RestoreCandidateRanking(intent(), inventory().with(members));
         return members.stream()

@@ -1,5 +1,6 @@
 package io.etcdaws.backup.rules.restore;
 
+import io.etcdaws.backup.rules.DataStateVersion;
 import io.etcdaws.backup.rules.restore.DataLoss.Need;
 import io.etcdaws.backup.rules.restore.RestoreCandidate.Kind;
 import io.etcdaws.membership.rules.advice.NodeFaultAdvice;
@@ -54,7 +55,10 @@ public record UnreadNodeDataRules(RestoreCandidateRanking ranking, Observation s
                         unidentified(data),
                         unread(data),
                         inLog(data),
-                        outside(ranking.intent(), ranking.inventory().all(InventoryEntry.Outsider.class), data),
+                        outside(
+                                ranking.intent(),
+                                ranking.inventory().all(InventoryEntry.Outsider.class),
+                                ranking.inventory().inCluster(data)),
                         corrupt(data))
                 .flatMap(it -> it)
                 .filter(it -> !ranking.intent().consent().isExport() || it.need() != Need.NOTHING);
@@ -146,11 +150,9 @@ public record UnreadNodeDataRules(RestoreCandidateRanking ranking, Observation s
 
     /** Returns the losses from members of the data's cluster that may have newer data, but were detached or are missing from an answer of AWS. */
     static Stream<DataLoss> outside(
-            RestoreIntent intent, Stream<InventoryEntry.Outsider> members, RestoreCandidate data) {
-        return members.filter(it ->
-                        intent instanceof RestoreIntent.Latest && data.version().isOf(it.cluster()))
-                .filter(it ->
-                        it.revision().orElse(Long.MAX_VALUE) > data.version().revision())
+            RestoreIntent intent, Stream<InventoryEntry.Outsider> members, DataStateVersion data) {
+        return members.filter(it -> intent instanceof RestoreIntent.Latest && data.isOf(it.cluster()))
+                .filter(it -> it.revision().orElse(Long.MAX_VALUE) > data.revision())
                 .map(it -> new DataLoss(
                         it.revision().isPresent() ? DataLoss.Finding.NEWER_DATA : DataLoss.Finding.UNREAD,
                         Need.ACCEPTED_LOSS,

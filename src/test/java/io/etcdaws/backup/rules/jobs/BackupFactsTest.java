@@ -195,6 +195,7 @@ class BackupFactsTest {
     void aFailureOfAnyJobThatSavesCallsForRoom() {
         RecorderState recorder = new RecorderState(
                 CLUSTER,
+                CLUSTER,
                 true,
                 Optional.empty(),
                 Duration.ZERO,
