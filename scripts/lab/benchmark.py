@@ -40,6 +40,7 @@ from benchmarks.release import release, release_backup
 from benchmarks.restore import restore
 from benchmarks.rows import Row, Run, compared, measure, spread
 from benchmarks.termination import ending_on_signal
+from benchmarks.undo import undo
 from benchmarks.usage import usage
 from support import ETCD_OF_NEW_STACKS, JAR, LAUNCHER, ROOT, run, wait_until, write
 
@@ -382,7 +383,7 @@ ROWS: dict[str, Callable[[Lab, argparse.Namespace], list[Row]]] = {
     "snapshot": snapshot, "defragment": defragment, "page": page, "options": java_options,
     "release": release, "restore": restore, "changes": changes, "tenfold": tenfold, "compare": compare, "clients": clients,
     "namespace": namespace, "usage": usage, "recovery": recovery, "choice": choice, "release-backup": release_backup, "leases": leases,
-    "rest": rest, "own-data": own_data, **distant.ROWS,
+    "undo": undo, "rest": rest, "own-data": own_data, **distant.ROWS,
 }  # fmt: skip
 
 
