@@ -6,6 +6,7 @@ import io.etcdaws.backup.rules.restore.ReplayHashCheck;
 import io.etcdaws.backup.snapshot.RestoreDrill;
 import io.etcdaws.platform.datadir.DamagedSnapshotException;
 import io.etcdaws.platform.datadir.DatabaseFile;
+import io.etcdaws.platform.datadir.DatabaseMover;
 import io.etcdaws.platform.datadir.EtcdSnapshotTool;
 import io.etcdaws.platform.datadir.WalTail;
 import io.etcdaws.platform.etcd.KeysHash;
@@ -13,7 +14,6 @@ import io.etcdaws.platform.etcd.client.HttpEtcdClient;
 import io.etcdaws.platform.os.ScratchDirectory;
 import io.etcdaws.platform.protobuf.ProtobufWriter;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 
@@ -90,8 +90,7 @@ public record ChangeReplayer(EtcdSnapshotTool tool, Applier etcd) {
             throw new DamagedSnapshotException(
                     snapshot.toString(), "it has revision " + from + ", but its description says " + changes.after());
         }
-        tool.restoreWithoutQuorum(snapshot, directory);
-        Files.delete(snapshot);
+        moveInto(directory, snapshot);
         Path database = directory.resolve(DatabaseFile.IN_DATA_DIRECTORY);
         Optional<RecordedKeyHash> hash = changes.hash().filter(it -> it.revision() >= from);
         long lastEntry;
@@ -118,8 +117,7 @@ public record ChangeReplayer(EtcdSnapshotTool tool, Applier etcd) {
      * @param directory the directory for the result, which must not exist
      */
     public Path onto(Path copy, WalTail tail, Path directory) throws IOException {
-        tool.restoreWithoutQuorum(copy, directory);
-        Files.delete(copy);
+        moveInto(directory, copy);
         long lastEntry;
         try (WalAppender log = new WalAppender(directory)) {
             for (WalTail.Request request : tail.requests()) {
@@ -131,6 +129,11 @@ public record ChangeReplayer(EtcdSnapshotTool tool, Applier etcd) {
         etcd.apply(directory, lastEntry, Applier.ANY_REVISION, Optional.empty());
         ScratchDirectory.deleteTree(directory.resolve("member/wal"));
         return directory.resolve(DatabaseFile.IN_DATA_DIRECTORY);
+    }
+
+    /** Makes the data directory of an etcd that never leads. Afterwards, the snapshot's file is gone. */
+    void moveInto(Path directory, Path snapshot) throws IOException {
+        DatabaseMover.move(snapshot, directory, file -> tool.restoreWithoutQuorum(file, directory));
     }
 
     private static ReplayHashCheck compare(KeysHash replayed, RecordedKeyHash recorded, Path database)

@@ -23,6 +23,7 @@ import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.ProblemIOException;
 import io.etcdaws.platform.datadir.DamagedSnapshotException;
+import io.etcdaws.platform.datadir.DatabaseMover;
 import io.etcdaws.platform.datadir.EtcdSnapshotTool;
 import io.etcdaws.platform.datadir.WalTail;
 import io.etcdaws.platform.files.FileErrors;
@@ -69,10 +70,9 @@ record DataDirectoryPreparer(
         long ahead = RevisionBumpRules.of(Threads.wallClock(), Math.max(highestRevision, revision)) - revision;
         Path directory = workspace.file("data");
         ports.operator().progress("Making the data directory").during(() -> {
-            tool.restore(database.file(), directory, member, ahead);
+            DatabaseMover.move(database.file(), directory, file -> tool.restore(file, directory, member, ahead));
             return directory;
         });
-        Files.delete(database.file());
         tryOut(directory, source, size, findings);
         return new Prepared(data, directory, findings);
     }

@@ -5,6 +5,7 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
+import io.etcdaws.model.etcd.DatabaseStatus;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.model.etcd.PeerUrl;
@@ -19,7 +20,9 @@ import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAccumulator;
@@ -29,14 +32,17 @@ import java.util.function.Function;
 public final class DatabaseFile implements Closeable {
     public static final String IN_DATA_DIRECTORY = "member/snap/db";
 
-    private static final long META_PAGES = 2;
-    private static final int PAGE_HEADER_BYTES = 16;
-    private static final int ELEMENT_BYTES = 16;
-    private static final int BRANCH = 1;
-    private static final int LEAF = 2;
+    /** The bucket with each write and deletion of a key, by its revision. */
+    public static final String KEYS = "key";
+
+    static final long META_PAGES = 2;
+    static final int PAGE_HEADER_BYTES = 16;
+    static final int ELEMENT_BYTES = 16;
+    static final int BRANCH = 1;
+    static final int LEAF = 2;
 
     /** A bucket's value begins with its root page and a counter. Without a root page, its only leaf follows. */
-    private static final int BUCKET_HEADER_BYTES = 16;
+    static final int BUCKET_HEADER_BYTES = 16;
 
     private static final int LARGEST_COPIED_BYTES = 1024 * 1024;
 
@@ -52,15 +58,36 @@ public final class DatabaseFile implements Closeable {
         boolean visit(ByteBuffer key, ByteBuffer value) throws IOException;
     }
 
+    /**
+     * A page with entries of a bucket.
+     *
+     * @param page its id, or 0 if it is the only one
+     * @param end the first key of the next leaf
+     */
+    record Leaf(long page, ByteBuffer firstKey, Optional<ByteBuffer> end, DatabaseEditor.Content content) {}
+
+    interface LeafVisitor {
+        void visit(Leaf leaf) throws IOException;
+    }
+
     private final Path file;
     private final FileChannel channel;
     private final BboltMetaReader.Meta meta;
+    private Map<String, ByteBuffer> buckets = Map.of();
     private long bytesRead;
 
     public DatabaseFile(Path file) throws IOException {
         this.file = file;
         this.meta = BboltMetaReader.newerMeta(file).orElseThrow(() -> damaged(file));
         this.channel = FileChannel.open(file);
+    }
+
+    Path path() {
+        return file;
+    }
+
+    BboltMetaReader.Meta meta() {
+        return meta;
     }
 
     /** The revision that etcd has when it starts with this file. A compaction may have removed the last change. */
@@ -123,6 +150,11 @@ public final class DatabaseFile implements Closeable {
     /** Counts the changes of users and roles. */
     public long authRevision() throws IOException {
         return number("auth", "authRevision");
+    }
+
+    /** Returns the {@linkplain DatabaseStatus#usersVersion version of its users}. */
+    public long usersVersion() throws IOException {
+        return DatabaseStatus.usersVersion(authRevision(), requiresLogin());
     }
 
     /** The index of the last log entry that it contains; 0 if it does not say. */
@@ -189,6 +221,115 @@ public final class DatabaseFile implements Closeable {
         visit(bucket, false, visitor);
     }
 
+    /** Visits only the last entry of a bucket. */
+    void visitLast(String bucket, Visitor visitor) throws IOException {
+        visit(bucket, true, (key, value) -> {
+            visitor.visit(key, value);
+            return false;
+        });
+    }
+
+    /** Returns the value of a key in a bucket. */
+    public Optional<ByteBuffer> find(String bucket, ByteBuffer wanted) throws IOException {
+        ByteBuffer header = buckets().get(bucket);
+        List<ByteBuffer> found = new ArrayList<>();
+        try {
+            if (header != null) {
+                ByteBuffer page = topOf(header);
+                for (int depth = 0; isBranch(page) && depth < DEEPEST; depth++) {
+                    int child = countOf(page) - 1;
+                    while (child > 0 && compare(keyOfChild(page, child), wanted) > 0) {
+                        child--;
+                    }
+                    page = page(idOfChild(page, child));
+                }
+                walk(page, false, 0, (key, value) -> !key.equals(wanted) || !found.add(value));
+            }
+        } catch (IndexOutOfBoundsException e) {
+            throw damaged(file);
+        }
+        return found.stream().findFirst();
+    }
+
+    /** Maps the name of each bucket to its header. */
+    Map<String, ByteBuffer> buckets() throws IOException {
+        if (buckets.isEmpty()) {
+            Map<String, ByteBuffer> all = new HashMap<>();
+            try {
+                walk(page(meta.root()), false, 0, (name, header) -> {
+                    all.put(StandardCharsets.ISO_8859_1.decode(name).toString(), header);
+                    return true;
+                });
+            } catch (IndexOutOfBoundsException e) {
+                throw damaged(file);
+            }
+            buckets = all;
+        }
+        return buckets;
+    }
+
+    /** Visits the leaves of a bucket in their order. A leaf is only read if the visitor asks for its content. */
+    void visitLeaves(String bucket, LeafVisitor visitor) throws IOException {
+        ByteBuffer header = buckets().get(bucket);
+        try {
+            if (header != null && isBranch(topOf(header))) {
+                visitLeaves(topOf(header), Optional.empty(), 0, visitor);
+            } else {
+                visitor.visit(new Leaf(0, ByteBuffer.allocate(0), Optional.empty(), entries -> visit(bucket, entries)));
+            }
+        } catch (IndexOutOfBoundsException e) {
+            throw damaged(file);
+        }
+    }
+
+    private void visitLeaves(ByteBuffer branch, Optional<ByteBuffer> end, int depth, LeafVisitor visitor)
+            throws IOException {
+        if (depth == DEEPEST || !isBranch(branch)) {
+            throw damaged(file);
+        }
+        boolean hasLeaves = !isBranch(page(idOfChild(branch, 0)));
+        for (int child = 0; child < countOf(branch); child++) {
+            long id = idOfChild(branch, child);
+            Optional<ByteBuffer> next = child + 1 < countOf(branch) ? Optional.of(keyOfChild(branch, child + 1)) : end;
+            if (hasLeaves) {
+                visitor.visit(new Leaf(
+                        id, keyOfChild(branch, child), next, entries -> walk(page(id), false, depth, entries)));
+            } else {
+                visitLeaves(page(id), next, depth + 1, visitor);
+            }
+        }
+    }
+
+    private ByteBuffer topOf(ByteBuffer bucket) throws IOException {
+        long top = bucket.order(ByteOrder.LITTLE_ENDIAN).getLong(0);
+        return top == 0 ? bucket.slice(BUCKET_HEADER_BYTES, bucket.limit() - BUCKET_HEADER_BYTES) : page(top);
+    }
+
+    private static boolean isBranch(ByteBuffer page) {
+        return page.order(ByteOrder.LITTLE_ENDIAN).getShort(8) == BRANCH;
+    }
+
+    private static int countOf(ByteBuffer page) {
+        return Short.toUnsignedInt(page.getShort(10));
+    }
+
+    private static ByteBuffer keyOfChild(ByteBuffer branch, int child) {
+        int element = PAGE_HEADER_BYTES + ELEMENT_BYTES * child;
+        return branch.slice(element + branch.getInt(element), branch.getInt(element + 4));
+    }
+
+    private static long idOfChild(ByteBuffer branch, int child) {
+        return branch.getLong(PAGE_HEADER_BYTES + ELEMENT_BYTES * child + 8);
+    }
+
+    /** Compares two keys as bbolt does. Both begin at position 0. */
+    static int compare(ByteBuffer one, ByteBuffer other) {
+        int at = one.mismatch(other);
+        return at < 0 || at == one.limit() || at == other.limit()
+                ? one.limit() - other.limit()
+                : Byte.compareUnsigned(one.get(at), other.get(at));
+    }
+
     private void visit(String bucket, boolean backwards, Visitor visitor) throws IOException {
         ByteBuffer wanted = StandardCharsets.ISO_8859_1.encode(bucket);
         visitBuckets(backwards, name -> name.equals(wanted) ? Optional.of(visitor) : Optional.empty());
@@ -207,9 +348,7 @@ public final class DatabaseFile implements Closeable {
             walk(page(meta.root()), false, 0, (name, value) -> {
                 Optional<Visitor> visitor = visitorOf.apply(name);
                 if (visitor.isPresent()) {
-                    long top = value.order(ByteOrder.LITTLE_ENDIAN).getLong(0);
-                    ByteBuffer inline = value.slice(BUCKET_HEADER_BYTES, value.limit() - BUCKET_HEADER_BYTES);
-                    walk(top == 0 ? inline : page(top), backwards, 0, visitor.get());
+                    walk(topOf(value), backwards, 0, visitor.get());
                 }
                 return true;
             });
@@ -220,7 +359,7 @@ public final class DatabaseFile implements Closeable {
 
     private boolean walk(ByteBuffer page, boolean backwards, int depth, Visitor visitor) throws IOException {
         int kind = page.order(ByteOrder.LITTLE_ENDIAN).getShort(8);
-        int count = Short.toUnsignedInt(page.getShort(10));
+        int count = countOf(page);
         if ((kind != BRANCH && kind != LEAF) || depth == DEEPEST) {
             throw damaged(file);
         }
@@ -250,7 +389,7 @@ public final class DatabaseFile implements Closeable {
             throw damaged(file);
         }
         long bytes = (Integer.toUnsignedLong(page.getInt(12)) + 1) * meta.pageBytes();
-        if (start + bytes > channel.size() || bytes > Integer.MAX_VALUE) {
+        if ((bytes > meta.pageBytes() && start + bytes > channel.size()) || bytes > Integer.MAX_VALUE) {
             throw damaged(file);
         }
         bytesRead += bytes;

@@ -16,10 +16,15 @@ public final class BboltMetaReader {
     public static final int META_BYTES = 80;
 
     private static final int MAGIC = 0xED0CDAED;
+    private static final short META = 4;
+    private static final int VERSION = 2;
+    private static final int KIND_AT = 8;
     private static final int MAGIC_AT = 16;
+    private static final int VERSION_AT = 20;
 
     private static final int PAGE_SIZE_AT = 24;
     private static final int ROOT_AT = 32;
+    private static final int FREE_PAGES_AT = 48;
     private static final int PAGES_AT = 56;
     private static final int TRANSACTION_AT = 64;
     private static final int CHECKSUM_AT = 72;
@@ -31,7 +36,23 @@ public final class BboltMetaReader {
      * @param root the page at which the tree of all buckets begins
      * @param pages how many pages are in use
      */
-    public record Meta(int pageBytes, long root, long pages, long transaction) {}
+    public record Meta(int pageBytes, long root, long pages, long transaction) {
+        /** Returns the beginning of its page. It names no list of free pages, so bbolt finds them itself, as it does for etcd. */
+        public ByteBuffer toBytes() {
+            ByteBuffer page = ByteBuffer.allocate(META_BYTES)
+                    .order(ByteOrder.LITTLE_ENDIAN)
+                    .putLong(0, transaction % 2)
+                    .putShort(KIND_AT, META)
+                    .putInt(MAGIC_AT, MAGIC)
+                    .putInt(VERSION_AT, VERSION)
+                    .putInt(PAGE_SIZE_AT, pageBytes)
+                    .putLong(ROOT_AT, root)
+                    .putLong(FREE_PAGES_AT, -1)
+                    .putLong(PAGES_AT, pages)
+                    .putLong(TRANSACTION_AT, transaction);
+            return page.putLong(CHECKSUM_AT, checksum(page));
+        }
+    }
 
     private BboltMetaReader() {}
 

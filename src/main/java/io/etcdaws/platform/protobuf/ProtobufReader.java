@@ -71,6 +71,13 @@ public final class ProtobufReader {
                 bytes.get(into, from, count);
                 return count == 0 && most > 0 ? -1 : count;
             }
+
+            @Override
+            public long skip(long most) {
+                int count = (int) Math.min(most, bytes.remaining());
+                bytes.position(bytes.position() + count);
+                return count;
+            }
         };
     }
 
