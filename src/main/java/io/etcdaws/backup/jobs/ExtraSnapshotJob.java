@@ -30,7 +30,7 @@ public record ExtraSnapshotJob(BackupJobDependencies dependencies) implements Ba
 
     record Earliest(MonotonicTime usual, MonotonicTime urgent) {
         MonotonicTime of(ExtraSnapshotRequest request) {
-            return request.urgent() && urgent.isBefore(usual) ? urgent : usual;
+            return request.urgent() ? urgent : usual;
         }
     }
 
@@ -74,7 +74,7 @@ public record ExtraSnapshotJob(BackupJobDependencies dependencies) implements Ba
 
     @Override
     public Duration retryAfter() {
-        return Collections.min(List.of(interval().dividedBy(MOST_PER_INTERVAL), Duration.ofMinutes(1)));
+        return Collections.min(List.of(share(), Duration.ofMinutes(1)));
     }
 
     @Override
@@ -143,9 +143,24 @@ public record ExtraSnapshotJob(BackupJobDependencies dependencies) implements Ba
                     .plus(saved.isEmpty() ? SnapshotRetrySchedule.NONE.afterFailure(retryAfter()) : retryAfter());
             return state -> state.restingUntil(new Earliest(again, again));
         }
-        Earliest next = new Earliest(
-                context.now().plus(interval().dividedBy(MOST_PER_INTERVAL)),
-                context.now().plus(request.urgent() ? BETWEEN_URGENT_ONES : Duration.ZERO));
-        return state -> new State(open, saved, next, false, false, SnapshotRetrySchedule.NONE);
+        MonotonicTime urgent = context.now()
+                .plus(request.urgent() ? Collections.min(List.of(BETWEEN_URGENT_ONES, share())) : Duration.ZERO);
+        return state -> new State(
+                open,
+                saved,
+                new Earliest(afterOneMore(state.next().usual(), context.now()), urgent),
+                false,
+                false,
+                SnapshotRetrySchedule.NONE);
+    }
+
+    /** Each snapshot uses up a share of the interval. The unused shares of one interval are kept, so a change of users rarely waits. */
+    private MonotonicTime afterOneMore(MonotonicTime earliest, MonotonicTime now) {
+        MonotonicTime usedUntil = Collections.max(List.of(earliest, now.minus(interval())));
+        return Collections.min(List.of(usedUntil, now)).plus(share());
+    }
+
+    private Duration share() {
+        return interval().dividedBy(MOST_PER_INTERVAL);
     }
 }

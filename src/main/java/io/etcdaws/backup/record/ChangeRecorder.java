@@ -19,6 +19,8 @@ import io.etcdaws.platform.os.MonotonicClock;
 import io.etcdaws.platform.os.Retry;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import org.slf4j.Logger;
@@ -32,6 +34,7 @@ public final class ChangeRecorder {
     private static final Duration UNTIL_FIRST_SAVE = Duration.ofMillis(500);
 
     private static final Duration FOR_LAST_CHANGES = Duration.ofMillis(500);
+    /** With a shorter interval, the users are checked as often as the keys are saved. */
     private static final Duration BETWEEN_USER_CHECKS = Duration.ofSeconds(10);
 
     private static final Duration BETWEEN_LOSS_CHECKS = Duration.ofSeconds(30);
@@ -214,7 +217,7 @@ public final class ChangeRecorder {
         // These checks come last, so that the changes are recorded even if a check fails.
         if (recording.isPresent() && !parts.clock().now().isBefore(nextUserCheck)) {
             requests.sawUsers(member.usersVersion(requests.usersSeen()));
-            nextUserCheck = parts.clock().now().plus(BETWEEN_USER_CHECKS);
+            nextUserCheck = parts.clock().now().plus(Collections.min(List.of(BETWEEN_USER_CHECKS, parts.interval())));
         }
         if (recording.isPresent() && !parts.clock().now().isBefore(nextLossCheck)) {
             saved.lookForLosses(parts.clock().wallClock(), turn.rank());

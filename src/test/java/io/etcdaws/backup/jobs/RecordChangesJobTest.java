@@ -316,18 +316,21 @@ class RecordChangesJobTest {
     }
 
     @Test
-    void savesASnapshotWhenTheUsersChangeButNotMoreThanThirtyInAnInterval() throws IOException {
+    void savesASnapshotForEachChangeOfUsersUntilThirtyAreUsedUp() throws IOException {
         cluster.start("a");
         cluster.idle(1);
-        etcd.usersVersion++;
-        cluster.idle(15);
-        assertEquals(2, cluster.snapshotRevisions().size());
+        for (int changes = 1; changes <= 40; changes++) {
+            etcd.usersVersion++;
+            cluster.idle(10);
+            if (changes <= 30) {
+                assertEquals(1 + changes, cluster.snapshotRevisions().size());
+            }
+        }
+        int saved = cluster.snapshotRevisions().size();
+        assertTrue(saved < 40, saved + " snapshots");
 
-        etcd.usersVersion++;
-        cluster.idle(45);
-        assertEquals(2, cluster.snapshotRevisions().size());
         cluster.idle(600);
-        assertEquals(3, cluster.snapshotRevisions().size());
+        assertEquals(saved + 1, cluster.snapshotRevisions().size());
     }
 
     @Test
