@@ -37,7 +37,7 @@ from benchmarks.node_at_rest import rest
 from benchmarks.own_data import own_data
 from benchmarks.recovery import recovery
 from benchmarks.release import release, release_backup
-from benchmarks.restore import restore
+from benchmarks.restore import go_back, restore
 from benchmarks.rows import Row, Run, compared, measure, spread
 from benchmarks.termination import ending_on_signal
 from benchmarks.undo import undo
@@ -383,7 +383,7 @@ ROWS: dict[str, Callable[[Lab, argparse.Namespace], list[Row]]] = {
     "snapshot": snapshot, "defragment": defragment, "page": page, "options": java_options,
     "release": release, "restore": restore, "changes": changes, "tenfold": tenfold, "compare": compare, "clients": clients,
     "namespace": namespace, "usage": usage, "recovery": recovery, "choice": choice, "release-backup": release_backup, "leases": leases,
-    "undo": undo, "rest": rest, "own-data": own_data, **distant.ROWS,
+    "undo": undo, "rest": rest, "own-data": own_data, "go-back": go_back, **distant.ROWS,
 }  # fmt: skip
 
 

@@ -1,4 +1,4 @@
-"""The row `restore` of scripts/benchmark: from the command to the first write, after all instances were lost."""
+"""The rows `restore` and `go-back` of scripts/benchmark: from the command to the first write, after all instances were lost, or while they serve."""
 
 import argparse
 import os
@@ -14,13 +14,16 @@ from contextlib import ExitStack, contextmanager
 from pathlib import Path
 from statistics import median
 
-from benchmarks.etcd_client import fill, put
+from benchmarks.etcd_client import ask, encode, fill, put
 from benchmarks.lab import KEYS, Lab, javas
 from benchmarks.rows import Row, compared, spread
 from server import Aws
-from support import ETCD_OF_NEW_STACKS, LAUNCHER, etcd_command, wait_until
+from support import ETCD_OF_NEW_STACKS, JAR, LAUNCHER, etcd_command, wait_until
+from tools import releases
 
 QUOTA = f"--quota-backend-bytes={8 << 30}"
+RESTORE = (str(LAUNCHER), "snapshot", "restore", "--yes")
+LEASED_KEYS = 1000
 # As etcd.service does it, with its RestartSec.
 UNIT = 'while :; do "$0" --once && (set -a && . "$ETCD_AWS_PEERS_FILE_PATH" && exec "$@"); sleep 3; done'
 
@@ -71,8 +74,9 @@ class Disaster:
         etcd.kill()
         etcd.wait()
 
-    def restore(self) -> tuple[float, float]:
-        """The seconds until the first write, and the command's memory in MB."""
+    @contextmanager
+    def group(self) -> Iterator[tuple[str, dict[str, str]]]:
+        """Boots the three instances. Gives the address of the first one, and the environment of a command there."""
         lab = self.lab
         with ExitStack() as stack:
             aws = Aws("benchmark", f"127.{lab.network}.9", 3)
@@ -83,15 +87,39 @@ class Disaster:
             # A copy of the location, so that the first snapshot of the new cluster is not the latest of the next run.
             location = f"{self.location}-{time.time_ns()}"
             subprocess.run(self.aws("s3", "cp", "--recursive", "--quiet", self.location, location), env=self.settings | KEYS, check=True)
-            command = [str(LAUNCHER), "snapshot", "restore", "latest", "--yes"]
+            yield aws.instances[0]["address"], environments[0] | {"ETCD_AWS_SNAPSHOT_LOCATION": location}
+
+    def restore(self) -> tuple[float, float]:
+        """The seconds until the first write, and the command's memory in MB."""
+        with self.group() as (address, environment):
             start, memory = time.perf_counter(), 0.0
-            with subprocess.Popen(command, env=environments[0] | {"ETCD_AWS_SNAPSHOT_LOCATION": location}, stdout=sys.stderr) as process:
-                while process.poll() is None and not writes(aws.instances[0]["address"]):
+            with subprocess.Popen([*RESTORE, "latest"], env=environment, stdout=sys.stderr) as process:
+                while process.poll() is None and not writes(address):
                     memory = max(memory, peak_memory(process.pid))
                     time.sleep(0.05)
                 took = time.perf_counter() - start
             assert process.returncode == 0, f"the restore ended with {process.returncode}"
             return took, memory
+
+    def go_back(self, jar: Path) -> float:
+        """The seconds until the first write, if this jar takes the serving cluster back to the snapshot."""
+        archive = self.lab.archive(javas()[1], jar)
+        with self.group() as (address, environment):
+            subprocess.run([*RESTORE, "latest"], env=environment, stdout=sys.stderr, check=True)
+            url = f"http://{address}:2379"
+            wait_until(lambda: sum("clientURLs" in it and not it.get("isLearner") for it in ask(url, "cluster/member/list")["members"]) == 3, "three voters", 900, 1)
+            lease = ask(url, "lease/grant", TTL=86400)["ID"]
+            for number in range(LEASED_KEYS):
+                ask(url, "kv/put", key=encode(f"leased/{number}".encode()), lease=lease)
+            environment |= {"JVM_JAR": str(jar), "JVM_ARCHIVE": str(archive)}
+            start = time.perf_counter()
+            with subprocess.Popen([*RESTORE, self.snapshot, "--replace"], env=environment, stdout=subprocess.PIPE, text=True) as process:
+                assert process.stdout and any("restored data is in place" in line for line in process.stdout), "the restore has failed"
+                wait_until(lambda: writes(address), "the first write", pause=0.05)
+                took = time.perf_counter() - start
+                process.communicate()
+            assert process.returncode == 0, f"the restore ended with {process.returncode}"
+            return took
 
     def boot(self, node: dict[str, str], stack: ExitStack) -> dict[str, str]:
         """Starts the two services of a node, and waits until it misses the old cluster."""
@@ -134,3 +162,14 @@ def restore(lab: Lab, options: argparse.Namespace) -> list[Row]:
         compared(f"restore of {options.megabytes} MB, until the first write", 1.5, "program", times),
         Row("its resident memory at most", 150, median(run[2] for run in runs), "MB", ""),
     ]
+
+
+def go_back(lab: Lab, options: argparse.Namespace) -> list[Row]:
+    """Alternates this jar with that of the last release. Both use today's launcher, and today's program runs the nodes."""
+    disaster = Disaster(lab, lab.bucket(), options.megabytes)
+    jars = {"reference": releases.last().built() / "target/etcd-aws.jar", "program": JAR}
+    times: dict[str, list[float]] = {kind: [] for kind in jars}
+    for _ in range(min(options.repetitions, 3)):
+        for kind, jar in jars.items():
+            times[kind].append(disaster.go_back(jar))
+    return [compared(f"going back with {options.megabytes} MB, against the last release", 1.3, "program", times)]
