@@ -118,7 +118,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: >-
-            The etcd cluster {{ $labels.group }} was lost, and has restored itself. Old locks and leader keys have returned.
+            The etcd cluster {{ $labels.group }} was lost, and has restored itself.
             etcd-aws status says which writes may be lost.
           runbook_url: docs/recovery.md#after-a-recovery
 

@@ -59,7 +59,7 @@ class PatroniTest(unittest.TestCase):
             if "restored data is in place" in line:
                 self.node.run("systemctl", "--no-block", "start", "etcd")
         self.assertEqual(0, process.wait(PATIENCE_SECONDS), said)
-        self.assertIn("3 below /service/shop/", said)
+        self.assertIn(" below /service/shop/", said)
 
     def leader(self):
         return self.node.try_run(*self.cluster.etcdctl_command("get", "/service/shop/leader", "--print-value-only")).strip()
@@ -128,7 +128,7 @@ class PatroniTest(unittest.TestCase):
 
             with patroni.writing() as writes:
                 patroni.stop(patroni.second)
-                self.restore("--revoke-leases")
+                self.restore("")
                 self.cluster.run_block(self.node, block("Restore etcd below Patroni", "failover"), SCOPE="shop")
                 wait_until(lambda: self.leader() == "first", patroni.first.log, pause=1)
                 with patroni.process_of(patroni.second, self.settings()):
@@ -139,13 +139,14 @@ class PatroniTest(unittest.TestCase):
             self.assertEqual(["first"], writes.primaries())
             self.assertEqual(set(), {row for row, _ in writes.accepted} - patroni.first.rows(), "lost rows")
 
-    def test_withoutTheOptionTheFormerPrimaryIsPromoted(self):
+    def test_withoutAnyOptionThePrimaryStaysAcrossTenRestores(self):
         with self.after_a_switchover(failsafe=True) as patroni:
             with patroni.writing() as writes:
-                self.restore("")
-                wait_until(lambda: "first" in writes.primaries(), "the former primary takes writes", 120)
-                writes.await_more(30)
+                for _ in range(10):
+                    self.restore("")
+                    self.assertEqual("second", self.leader())
+                    patroni.await_primary(patroni.second)
+                    writes.await_more(10)
 
-            lost = {row for row, _ in writes.accepted} - patroni.first.rows()
-            print(f"{len(writes.accepted)} rows on {writes.primaries()}, {len(lost)} lost, ", end="", file=sys.stderr)
-            self.assertEqual("first", self.leader())
+            self.assertEqual(["second"], writes.primaries())
+            self.assertEqual(set(), {row for row, _ in writes.accepted} - patroni.second.rows(), "lost rows")

@@ -86,7 +86,7 @@ variable "settings" {
 }
 
 variable "automatic_recovery" {
-  description = "Whether the nodes restore the latest data by themselves if so many instances are terminated that no quorum can return. Old locks and leader keys return with the data. To cover failed hardware, add ETCD_AWS_RECOVERY_MAX_LOSS = \"30m\" to settings, which risks 30 minutes of writes."
+  description = "Whether the nodes restore the latest data by themselves if so many instances are terminated that no quorum can return. The last seconds of writes may be lost. To cover failed hardware, add ETCD_AWS_RECOVERY_MAX_LOSS = \"30m\" to settings, which risks 30 minutes of writes."
   type        = bool
   default     = false
   nullable    = false

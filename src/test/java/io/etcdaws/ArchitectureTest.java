@@ -213,11 +213,10 @@ class ArchitectureTest {
                 "SnapshotDescriptionRebuilder",
                 "NodeDataFinder",
                 "KeysAtRevision",
-                "DataDirectoryPreparer",
                 "DatabaseQuotaFitter",
-                "RestoredLeases",
+                "DatabaseEditor",
+                "DatabaseMover",
                 "Rehearsal",
-                "ChangeReplayer",
                 "ChangeReplayDrill",
                 "DrillFailureExaminer",
                 "ReplayingEtcd",
@@ -244,7 +243,7 @@ class ArchitectureTest {
                                 + "|java.io.(File.(rename|delete|mkdir|create)|RandomAccessFile|FileWriter|FileOutputStream.<init>.java.(lang|io.File\\b)).*"));
         // These rename within their scratch directory.
         assertEquals(
-                Set.of("SnapshotExporter", "DatabaseQuotaFitter", "RestoredLeases", "ScratchDirectory"),
+                Set.of("SnapshotExporter", "DatabaseQuotaFitter", "DatabaseMover", "ScratchDirectory"),
                 writersOf("java.*(Files.(move|create\\w*Link)|File.renameTo|FileChannel.force).*"));
     }
 

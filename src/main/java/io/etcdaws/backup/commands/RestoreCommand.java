@@ -41,6 +41,9 @@ public final class RestoreCommand implements MutatingCommand<RestoreCommand.Plan
             RestoreCommandLine.REVOKE_LEASES,
             "End all leases, and delete their keys, before the restored cluster serves. Applications then elect their leaders again.");
 
+    private static final Option<Boolean> OLD_USERS = Option.flag(
+            RestoreCommandLine.OLD_USERS,
+            "Also take the users, the roles and the authentication back. Without it, they stay as they are now.");
     private static final Option<Boolean> YES =
             Option.flag("--yes", "Do not ask for confirmation.").asConsent();
 
@@ -63,6 +66,7 @@ public final class RestoreCommand implements MutatingCommand<RestoreCommand.Plan
                         RestoreSourceOptions.REVISION,
                         REPLACE,
                         REVOKE_LEASES,
+                        OLD_USERS,
                         RestoreSourceOptions.ACCEPT_LOSS,
                         YES,
                         BackupAccess.AS_OF,
@@ -75,10 +79,10 @@ public final class RestoreCommand implements MutatingCommand<RestoreCommand.Plan
                 .withExample("snapshot restore latest", "Bring back a cluster that has lost its quorum.")
                 .withExample(
                         "snapshot restore latest --at '10 minutes ago' --replace",
-                        "Take the whole cluster back in time.")
+                        "Take all keys without a lease back in time.")
                 .withExample(
                         "snapshot restore latest --revoke-leases",
-                        "Bring back a cluster, but not its old locks and leader keys.")
+                        "Bring back a cluster without any locks and leader keys.")
                 .withExample(
                         "snapshot restore s3://my-bucket/etcd/production --replace", "Copy the data of another group.");
     }
@@ -95,7 +99,8 @@ public final class RestoreCommand implements MutatingCommand<RestoreCommand.Plan
         RestoreExecutor.Invocation invocation = RestoreSourceOptions.invocation(
                 session,
                 request -> request.replacing(parsedCommandLine.has(REPLACE))
-                        .revokingLeases(parsedCommandLine.has(REVOKE_LEASES)),
+                        .revokingLeases(parsedCommandLine.has(REVOKE_LEASES))
+                        .withOldUsers(parsedCommandLine.has(OLD_USERS)),
                 parsedCommandLine.has(YES));
         try {
             return new LostFilesAdvice(session).around(same -> prepare(same, invocation), Optional.of(invocation));

@@ -5,12 +5,15 @@ import io.etcdaws.backup.restore.RestoreRefusedException;
 import io.etcdaws.backup.restore.RestoreSummary;
 import io.etcdaws.backup.rules.DataStateVersion;
 import io.etcdaws.backup.rules.restore.DataLoss;
+import io.etcdaws.backup.rules.restore.LeasesAndUsers;
 import io.etcdaws.backup.rules.restore.RestoreCandidate;
 import io.etcdaws.backup.rules.restore.RestoreRefusal;
+import io.etcdaws.backup.rules.restore.UserDifference;
 import io.etcdaws.model.advice.ShellCommand;
 import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
@@ -25,13 +28,43 @@ final class RestoreJson {
         }
     }
 
+    private record Leases(String from, long keys, long endedKeys) {}
+
+    private record Users(String from, boolean authentication, List<Changed> changedUsers, List<Changed> changedRoles) {}
+
+    private record Changed(String name, String change) {
+        static List<Changed> of(List<UserDifference> differences) {
+            return differences.stream()
+                    .map(it -> new Changed(it.name(), wordOf(it.change())))
+                    .toList();
+        }
+    }
+
     private RestoreJson() {}
 
     /** The data of an interrupted restore was chosen by its first run, so that plan has only its lines. */
     static Map<String, Object> of(RestorePlan plan) {
-        return plan instanceof RestorePlan.Begin begin
-                ? of(begin.summary())
-                : new LinkedHashMap<>(Map.of("plan", plan.lines()));
+        if (!(plan instanceof RestorePlan.Begin begin)) {
+            return new LinkedHashMap<>(Map.of("plan", plan.lines()));
+        }
+        Map<String, Object> json = of(begin.summary());
+        LeasesAndUsers.Leases leases = begin.kept().leases();
+        LeasesAndUsers.Users users = begin.kept().users();
+        begin.kept().newest().ifPresent(it -> json.put("newestState", of(it)));
+        json.put(
+                "leases",
+                new Leases(
+                        wordOf(leases.from()),
+                        leases.kept().total(),
+                        leases.ended().total()));
+        json.put(
+                "users",
+                new Users(
+                        wordOf(users.from()),
+                        users.requiresLogin(),
+                        Changed.of(users.users()),
+                        Changed.of(users.roles())));
+        return json;
     }
 
     static Map<String, Object> of(RestoreSummary summary) {

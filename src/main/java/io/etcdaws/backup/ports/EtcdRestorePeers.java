@@ -1,5 +1,10 @@
 package io.etcdaws.backup.ports;
 
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParseException;
+import com.google.gson.JsonParser;
+import com.google.gson.JsonPrimitive;
+import io.etcdaws.backup.rules.restore.NodeLogin;
 import io.etcdaws.backup.snapshot.SnapshotConfirmer;
 import io.etcdaws.membership.ClusterAccess;
 import io.etcdaws.membership.compare.MemberHashComparer;
@@ -17,8 +22,11 @@ import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.etcd.MemberSnapshot;
 import io.etcdaws.platform.etcd.client.ChangeSource;
 import io.etcdaws.platform.etcd.client.HttpEtcdClient;
+import io.etcdaws.platform.etcd.credentials.Credentials;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -34,12 +42,42 @@ import org.slf4j.LoggerFactory;
 /** Queries the real members of etcd for a restore. */
 record EtcdRestorePeers(ClusterAccess cluster, HttpEtcdClient client) implements RestorePorts.Peers {
     private static final Path SETTINGS_OF_ETCD = Path.of("/etc/etcd-aws/etcd.env");
+    private static final Path TOKEN_OF_GENERATED_CA = Path.of("etcd-aws/pki/token");
     private static final Logger log = LoggerFactory.getLogger(EtcdRestorePeers.class);
     private static final Duration PROBE = Duration.ofSeconds(2);
 
     @Override
     public boolean logsIn() {
         return client.logsIn();
+    }
+
+    @Override
+    public Optional<NodeLogin> login() {
+        Credentials credentials = client.credentials();
+        boolean restrictsClients = cluster.settings()
+                .etcd()
+                .login()
+                .tokenFile()
+                .filter(it -> it.endsWith(TOKEN_OF_GENERATED_CA))
+                .isPresent();
+        return credentials.tokens().stream()
+                .findFirst()
+                .map(token -> new NodeLogin(userOf(token), Optional.empty(), restrictsClients))
+                .or(() ->
+                        credentials.login().map(it -> new NodeLogin(it.username(), Optional.of(it.password()), false)));
+    }
+
+    private static String userOf(String token) {
+        try {
+            String claims = new String(
+                    Base64.getUrlDecoder().decode(token.replaceFirst(".*[.](.*)[.].*", "$1")), StandardCharsets.UTF_8);
+            return JsonParser.parseString(claims) instanceof JsonObject json
+                            && json.get("username") instanceof JsonPrimitive user
+                    ? user.getAsString()
+                    : "root";
+        } catch (IllegalArgumentException | JsonParseException e) {
+            return "root"; // etcd refuses such a token for any user.
+        }
     }
 
     /** Probes all addresses at the same time, because most may be gone. */

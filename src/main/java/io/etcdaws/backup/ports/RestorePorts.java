@@ -3,6 +3,7 @@ package io.etcdaws.backup.ports;
 import io.etcdaws.backup.replay.ChangeReplayer;
 import io.etcdaws.backup.rules.restore.LostBackupFiles;
 import io.etcdaws.backup.rules.restore.MachineBoot;
+import io.etcdaws.backup.rules.restore.NodeLogin;
 import io.etcdaws.backup.snapshot.BackupUrl;
 import io.etcdaws.backup.snapshot.GroupBackupLocation;
 import io.etcdaws.backup.snapshot.LostFileSearch;
@@ -65,6 +66,11 @@ public record RestorePorts(Aws aws, Peers peers, Stores stores, Machine machine,
         /** Returns whether this node logs in with a password, which needs a quorum. */
         default boolean logsIn() {
             return false;
+        }
+
+        /** Returns the login of this node, or empty if it has none, and so demands no authentication. */
+        default Optional<NodeLogin> login() {
+            return Optional.empty();
         }
 
         /** Begins to read a snapshot from a member. Fails with an {@code EtcdException}. */

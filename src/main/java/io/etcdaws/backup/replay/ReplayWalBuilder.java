@@ -84,18 +84,6 @@ public final class ReplayWalBuilder implements ChangeFileListener, Closeable {
         }
     }
 
-    /** Appends the end of each lease to the log of a data directory that was just restored. */
-    static void writeRevocations(Path dataDirectory, DatabaseFile snapshot) throws IOException {
-        try (ReplayWalBuilder only = new ReplayWalBuilder(dataDirectory, snapshot, Map.of())) {
-            only.endAlarms(snapshot);
-            snapshot.visit("lease", (id, stored) -> {
-                only.revoke(id.getLong(0));
-                return true;
-            });
-            only.finish(-1);
-        }
-    }
-
     private void add(DatabaseFile snapshot, FetchedChanges changes) throws IOException {
         endAlarms(snapshot);
         changes.read(snapshot.revision(), this);
@@ -194,7 +182,7 @@ public final class ReplayWalBuilder implements ChangeFileListener, Closeable {
     private void endRevision() throws IOException {
         if (operationBytes > 0) {
             log.append(
-                    request().begin(EtcdFieldNumbers.INTERNAL_RAFT_REQUEST_TXN, operationBytes),
+                    request(log).begin(EtcdFieldNumbers.INTERNAL_RAFT_REQUEST_TXN, operationBytes),
                     operationBytes,
                     operations::copyTo);
             operations.discard();
@@ -216,11 +204,11 @@ public final class ReplayWalBuilder implements ChangeFileListener, Closeable {
     }
 
     private void append(int kind, ProtobufWriter content) throws IOException {
-        log.append(request().message(kind, content), 0, nothing -> {});
+        log.append(request(log).message(kind, content), 0, nothing -> {});
     }
 
     /** Begins a request with the highest authentication revision, because etcd refuses a request that is older than the last change of its users. */
-    private ProtobufWriter request() {
+    static ProtobufWriter request(WalAppender log) {
         return new ProtobufWriter()
                 .message(
                         EtcdFieldNumbers.INTERNAL_RAFT_REQUEST_HEADER,

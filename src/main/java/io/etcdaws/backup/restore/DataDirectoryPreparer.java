@@ -3,9 +3,11 @@ package io.etcdaws.backup.restore;
 import io.etcdaws.backup.changes.FetchedChanges;
 import io.etcdaws.backup.ports.RestorePorts;
 import io.etcdaws.backup.replay.ChangeReplayer;
+import io.etcdaws.backup.rules.restore.LeasesAndUsers;
 import io.etcdaws.backup.rules.restore.PointInTime;
 import io.etcdaws.backup.rules.restore.ReplayHashCheck;
 import io.etcdaws.backup.rules.restore.RestoreCandidate;
+import io.etcdaws.backup.rules.restore.RestoreCommandLine;
 import io.etcdaws.backup.rules.restore.RestoreQuotaCheck;
 import io.etcdaws.backup.rules.restore.RevisionBumpRules;
 import io.etcdaws.backup.snapshot.RestoreDrill;
@@ -47,34 +49,43 @@ record DataDirectoryPreparer(
      * @param data the data that the directory was made from
      * @param findings what was replayed, and whether etcd has served it, for the operator
      */
-    record Prepared(RestoreCandidate data, Path directory, RestoreSummary.Builder findings) {}
+    record Prepared(RestoreCandidate data, LeasesAndUsers kept, Path directory, RestoreSummary.Builder findings) {}
 
     /** Describes a database file that has all the data to restore. The findings are lines for the operator. */
     record Database(RestoreCandidate data, Path file, ReplayHashCheck proof, RestoreSummary.Builder findings) {}
 
-    Prepared prepare(
-            RestoreSource source, Database database, long highestRevision, LocalNode self, boolean revokesLeases)
+    /** Returns a preparer that works in another directory. */
+    DataDirectoryPreparer in(RestoreWorkspace other) {
+        return new DataDirectoryPreparer(ports, tool, other, policy);
+    }
+
+    Prepared prepare(RestoreSource source, NewestStateLoader.Result chosen, long highestRevision, LocalNode self)
             throws IOException, CommandFailedException {
+        Database database = chosen.database();
         RestoreSummary.Builder findings = new RestoreSummary.Builder().addAll(database.findings());
-        RestoredLeases leases = new RestoredLeases(ports.operator(), tool, workspace);
-        (revokesLeases ? leases.revoke(database.file()) : leases.describe(database.file())).forEach(findings::say);
         fitQuota(database, source, findings);
         RestoreCandidate data = database.data();
         long size = Files.size(database.file());
-        long revision = data.version().revision();
+        // A key with a lease can be later than the data.
+        long revision = ChangeReplayer.revisionOf(database.file());
         // Old members would take a cluster with the same token for theirs.
         String token = policy.bootstrap().clusterToken() + "-"
                 + Long.toHexString(Threads.wallClock().toEpochMilli());
         EtcdSnapshotTool.NewMember member = new EtcdSnapshotTool.NewMember(
                 self.id().value(), policy.peerUrl(self.address()).text(), token);
-        long ahead = RevisionBumpRules.of(Threads.wallClock(), Math.max(highestRevision, revision)) - revision;
+        long ahead = RevisionBumpRules.of(
+                        Threads.wallClock(),
+                        Math.max(
+                                highestRevision,
+                                Math.max(revision, data.version().revision())))
+                - revision;
         Path directory = workspace.file("data");
         ports.operator().progress("Making the data directory").during(() -> {
             DatabaseMover.move(database.file(), directory, file -> tool.restore(file, directory, member, ahead));
             return directory;
         });
-        tryOut(directory, source, size, findings);
-        return new Prepared(data, directory, findings);
+        tryOut(directory, source, chosen.kept(), size, findings);
+        return new Prepared(data, chosen.kept(), directory, findings);
     }
 
     /** Fetches and checks the data, and replays its changes. Fails if the data is later than the moment. */
@@ -210,7 +221,8 @@ record DataDirectoryPreparer(
      * Starts etcd with a copy of the directory, and adds the result to the plan. It uses a copy, because a running etcd lets leases
      * expire.
      */
-    private void tryOut(Path directory, RestoreSource source, long size, RestoreSummary.Builder plan)
+    private void tryOut(
+            Path directory, RestoreSource source, LeasesAndUsers kept, long size, RestoreSummary.Builder plan)
             throws IOException, CommandFailedException {
         try {
             ports.machine().requireMemory(size);
@@ -220,14 +232,21 @@ record DataDirectoryPreparer(
                     .during(() -> ports.machine().serveInScratch(copy));
             ScratchDirectory.deleteTree(copy);
             if (denied.isPresent()) {
+                Optional<RestoreCandidate> ofUsers =
+                        kept.newest().filter(any -> kept.users().from() == LeasesAndUsers.Origin.NEWEST);
                 throw new CommandFailedException(
                         ExitCode.CONFIGURATION,
-                        ProblemText.of(source.candidate().description()
+                        ProblemText.of(ofUsers.orElse(source.candidate()).description()
                                         + " has authentication turned on, and an etcd with a copy of it refuses this node: "
                                         + denied.get())
                                 .plus(Unchanged.SENTENCE)
                                 .plus(". Give all nodes the login of a user who has the root role in that data, ")
-                                .plus(Rerun.THEN));
+                                .plus(Rerun.THEN)
+                                .plus(
+                                        ofUsers.isPresent()
+                                                ? ". To restore the older users instead, add "
+                                                        + RestoreCommandLine.OLD_USERS
+                                                : ""));
             }
             plan.say("The test restore has passed: an isolated etcd has started with this data");
         } catch (RestoreDrill.Skipped e) {

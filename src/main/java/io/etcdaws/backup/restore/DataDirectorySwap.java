@@ -165,7 +165,8 @@ final class DataDirectorySwap {
                 invocation.request().data(),
                 invocation.typed(),
                 isGivenFile ? Optional.of(Files.getLastModifiedTime(file).toInstant()) : Optional.empty(),
-                invocation.request().revokesLeases());
+                invocation.request().revokesLeases(),
+                invocation.request().oldUsers());
     }
 
     /**
@@ -182,12 +183,34 @@ final class DataDirectorySwap {
                 plan.selection().intent().consent().goesBack()
                         || !stateMachine.request().until().isLatest(),
                 plan.selection().ownLimit(plan.data()),
+                plan.kept()
+                        .newest()
+                        .filter(any -> plan.kept().untilStop())
+                        .map(it -> new RestoreRecord.NewestState(
+                                plan.selection()
+                                        .inventory()
+                                        .inCluster(it)
+                                        .cluster()
+                                        .orElseThrow(),
+                                it.version().revision())),
                 Optional.empty(),
                 new RestoreRecord.Claiming());
         discardPrepared();
         store(record);
         DurableFiles.keep(plan.directory(), preparedDirectory());
         return record;
+    }
+
+    Path preparedDatabase() {
+        return databaseIn(preparedDirectory());
+    }
+
+    /** Keeps a change of the prepared database. Until then, a later run takes a changed database for a damaged one, and prepares its data again. */
+    RestoreRecord prepareAgain(RestoreRecord record) throws IOException {
+        DurableFiles.flushTree(preparedDatabase());
+        RestoreRecord changed = record.withChecksum(checksumIn(preparedDirectory()));
+        store(changed);
+        return changed;
     }
 
     void store(RestoreRecord record) throws IOException {
@@ -251,16 +274,17 @@ final class DataDirectorySwap {
         return record.kept().map(directory::resolve).filter(Files::exists);
     }
 
-    /**
-     * Returns the version of this node's old data, or empty if there is none or no revision limit applies to it. If the record does not name the old
-     * data, the last data that was set aside is used.
-     */
-    Optional<DataStateVersion> old(RestoreRecord record, RestoreClaim claim, EtcdSnapshotTool tool) throws IOException {
+    /** Returns the database of this node's old data. If the record does not name that data, it is the last one that was set aside. */
+    Optional<Path> oldDatabase(RestoreRecord record) throws IOException {
         Optional<Path> own = record.kept().map(it -> directory.resolve(it).resolve(DATABASE));
-        Path database = Stream.concat(own.stream(), oldDatabases().stream())
+        return Stream.concat(own.stream(), oldDatabases().stream())
                 .filter(it -> !Files.notExists(it))
-                .findFirst()
-                .orElse(null);
+                .findFirst();
+    }
+
+    /** Returns the version of this node's old data, or empty if there is none or no revision limit applies to it. */
+    Optional<DataStateVersion> old(RestoreRecord record, RestoreClaim claim, EtcdSnapshotTool tool) throws IOException {
+        Path database = oldDatabase(record).orElse(null);
         if (database == null
                 || RestoreStateMachine.limits(record, claim).findAny().isEmpty()) {
             return Optional.empty();

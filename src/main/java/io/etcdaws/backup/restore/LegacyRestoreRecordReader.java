@@ -41,6 +41,7 @@ record LegacyRestoreRecordReader(Path directory) {
                 request(),
                 note("goes-back").isPresent(),
                 note("lost-at").flatMap(ReplaceableRevisionLimit::parse),
+                Optional.empty(),
                 note("kept")
                         .filter(name ->
                                 name.matches("member[.]old-\\w+") && Files.exists(directory.resolveSibling(name))),
@@ -62,8 +63,8 @@ record LegacyRestoreRecordReader(Path directory) {
             return Optional.empty();
         }
         Instant begun = Files.getLastModifiedTime(directory.resolve("request")).toInstant();
-        return Optional.of(
-                new RestoreRequestIdentity(RequestedData.parse(exact.get()), typed.get(), Optional.of(begun), false));
+        return Optional.of(new RestoreRequestIdentity(
+                RequestedData.parse(exact.get()), typed.get(), Optional.of(begun), false, false));
     }
 
     /** Returns the content of a file, or empty if the file is missing, too large, or no line of text. */

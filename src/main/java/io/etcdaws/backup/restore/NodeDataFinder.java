@@ -144,7 +144,7 @@ final class NodeDataFinder {
 
     private static OptionalLong usersVersionIn(Path database) throws IOException {
         try (DatabaseFile file = new DatabaseFile(database)) {
-            return OptionalLong.of(DatabaseStatus.usersVersion(file.authRevision(), file.requiresLogin()));
+            return OptionalLong.of(file.usersVersion());
         }
     }
 

@@ -58,7 +58,7 @@ import java.util.function.Supplier;
  *   <li>wait until the old cluster has had time to recover;
  *   <li>if the cluster serves, write the group's present tag again, which shows that this node may write it;
  *   <li>write into the tag that this node restores that cluster, so that all others give up their data;
- *   <li>stop etcd here and set its data aside;
+ *   <li>stop etcd here and set its data aside. If the cluster serves, do that last, and keep its leases and users, see {@link StoppedStateTransfer};
  *   <li>wait until no other node can start the old cluster any more, see {@link RestoreFencer}. Cancel if one has newer data;
  *   <li>put the new data in place. etcd's unit then starts by itself;
  *   <li>wait until the cluster serves, and complete the tag.
@@ -171,6 +171,7 @@ public final class RestoreExecutor implements Closeable {
     private final RestoreGroupMonitor group;
     private final RestoreStateMachine stateMachine;
     private final RestoreFencer fencer;
+    private final StoppedStateTransfer stoppedState;
     private final Invocation invocation;
     private final Gate gate;
     private final boolean usesPasswords;
@@ -193,6 +194,8 @@ public final class RestoreExecutor implements Closeable {
         this.stateMachine =
                 new RestoreStateMachine(invocation.request(), data.requested(invocation), invocation.timeout());
         this.fencer = new RestoreFencer(group, data, tool, stateMachine);
+        this.stoppedState = new StoppedStateTransfer(
+                new DataDirectoryPreparer(ports, tool, workspace, target.policy()), data, invocation.request());
         this.invocation = invocation;
     }
 
@@ -355,6 +358,7 @@ public final class RestoreExecutor implements Closeable {
                 selection.limit(plan.data()),
                 selection
                         .wanted(plan.data())
+                        .filter(any -> !invocation.request().oldUsers())
                         .map(it -> it.revokingLeases(invocation.request().revokesLeases())),
                 gate.admit(selection, plan.data(), seen));
         interruption.enter(RestoreInterruption.Stage.TAGGING);
@@ -382,7 +386,10 @@ public final class RestoreExecutor implements Closeable {
 
     private void place(RestoreRecord claimed, RestoreClaim claim, InstanceId self)
             throws CommandFailedException, IOException {
-        RestoreRecord record = data.setOldAside(claimed, ports);
+        if (claimed.newest().isPresent()) {
+            fencer.awaitOthers(claimed, claim);
+        }
+        RestoreRecord record = stoppedState.apply(data.setOldAside(claimed, ports));
         fencer.await(record, claim);
         gate.beforePlacing(record.cluster(), claim.recovery());
         data.putInPlace(record, self, ports.machine());

@@ -27,6 +27,7 @@ import io.etcdaws.platform.os.Threads;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.BiPredicate;
 import java.util.function.Supplier;
 
 /** Tags the group for a restore, and waits until all nodes have given up their data, or cancels the restore. {@link RestoreStateMachine} decides. */
@@ -48,9 +49,22 @@ record RestoreFencer(
         }
     }
 
+    /** Waits until the old cluster needs this node's etcd for each write. */
+    void awaitOthers(RestoreRecord record, RestoreClaim first) throws CommandFailedException, IOException {
+        await(record, first, Optional.empty(), RestoringNodeRules::othersMayHaveQuorum);
+    }
+
     /** Waits until the restored cluster may start. The old data of this node must already be set aside. */
     void await(RestoreRecord record, RestoreClaim first) throws CommandFailedException, IOException {
-        Optional<DataStateVersion> old = readOld(record, first);
+        await(record, first, readOld(record, first), (start, seen) -> true);
+    }
+
+    private void await(
+            RestoreRecord record,
+            RestoreClaim first,
+            Optional<DataStateVersion> old,
+            BiPredicate<RestoringNodeRules.Start, Observation> mustWait)
+            throws CommandFailedException, IOException {
         Supplier<Duration> waited = Threads.stopwatch();
         RestoreClaim claim = first;
         Optional<RepeatedGroupAnswers> earlier = Optional.empty();
@@ -58,6 +72,9 @@ record RestoreFencer(
         while (true) {
             Observation seen = group.observe();
             RestoringNodeRules.Start start = RestoringNodeRules.mayStart(record.cluster(), seen);
+            if (!mustWait.test(start, seen)) {
+                return;
+            }
             RepeatedGroupAnswers progress = earlier.isPresent()
                     ? earlier.get().then(start, waited.get())
                     : RepeatedGroupAnswers.first(start, waited.get());

@@ -1,5 +1,6 @@
 package io.etcdaws.backup.restore;
 
+import io.etcdaws.backup.rules.restore.LeasesAndUsers;
 import io.etcdaws.backup.rules.restore.RestoreCandidate;
 import io.etcdaws.backup.rules.restore.RestoreSelection;
 import io.etcdaws.backup.rules.stages.RestoreDiskState;
@@ -19,7 +20,8 @@ public sealed interface RestorePlan {
      * @param directory the data directory that was made from the data, and tested
      * @param selection what the data was chosen from
      */
-    record Begin(RestoreSummary summary, Path directory, RestoreSelection selection) implements RestorePlan {
+    record Begin(RestoreSummary summary, LeasesAndUsers kept, Path directory, RestoreSelection selection)
+            implements RestorePlan {
         public RestoreCandidate data() {
             return summary.data();
         }

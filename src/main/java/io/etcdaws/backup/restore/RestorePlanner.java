@@ -74,10 +74,9 @@ record RestorePlanner(
                 preparer,
                 (source, database) -> preparer.prepare(
                         source,
-                        database,
+                        new NewestStateLoader(preparer, invocation.request(), source, database).apply(group, origin),
                         revisions.with(database.data()).toStayAbove(),
-                        seen.self(),
-                        invocation.request().revokesLeases()));
+                        seen.self()));
 
         RestoreCandidate restored = prepared.data();
         RestoreSummary.Builder lines = new RestoreSummary.Builder().say("Data to restore: " + restored);
@@ -89,7 +88,8 @@ record RestorePlanner(
             lines.addAll(origin.lines(restored.version().revision()));
         }
         lines.addAll(losses(group, restored, seen));
-        return new RestorePlan.Begin(lines.of(restored, origin.proof()), prepared.directory(), group.choice());
+        return new RestorePlan.Begin(
+                lines.of(restored, origin.proof()), prepared.kept(), prepared.directory(), group.choice());
     }
 
     /** A backup that fails only adds a line to the doubts, because the data may come from elsewhere. */

@@ -75,9 +75,14 @@ record RestoreRecordFile(Path directory) {
                                 RequestedData.parse(exact),
                                 field.apply("typed").orElse(exact),
                                 field.apply("file-written").map(Instant::parse),
-                                field.apply("revokes-leases").isPresent())),
+                                field.apply("revokes-leases").isPresent(),
+                                field.apply("old-users").isPresent())),
                 field.apply("goes-back").equals(Optional.of("true")),
                 field.apply("own-limit").flatMap(ReplaceableRevisionLimit::parse),
+                field.apply("newest-cluster")
+                        .flatMap(cluster -> field.apply("newest-revision")
+                                .map(revision -> new RestoreRecord.NewestState(
+                                        ClusterId.parseHex(cluster), Long.parseLong(revision)))),
                 field.apply("kept"),
                 stage);
     }
@@ -93,9 +98,16 @@ record RestoreRecordFile(Path directory) {
             if (request.revokesLeases()) {
                 fields.put("revokes-leases", true);
             }
+            if (request.oldUsers()) {
+                fields.put("old-users", true);
+            }
         });
         fields.put("goes-back", record.goesBack());
         record.ownLimit().ifPresent(it -> fields.put("own-limit", it));
+        record.newest().ifPresent(it -> {
+            fields.put("newest-cluster", it.cluster());
+            fields.put("newest-revision", it.revision());
+        });
         record.kept().ifPresent(it -> fields.put("kept", it));
         if (record.stage() instanceof RestoreRecord.Placing placing) {
             fields.put("stage", "placing");

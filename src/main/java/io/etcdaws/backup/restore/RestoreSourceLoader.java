@@ -6,13 +6,16 @@ import io.etcdaws.backup.changes.FetchedChanges;
 import io.etcdaws.backup.ports.RestorePorts;
 import io.etcdaws.backup.rules.TimeProof;
 import io.etcdaws.backup.rules.restore.AuthChangeRanking;
+import io.etcdaws.backup.rules.restore.DataLoss;
 import io.etcdaws.backup.rules.restore.DataName;
 import io.etcdaws.backup.rules.restore.InventoryEntry;
 import io.etcdaws.backup.rules.restore.LaterRecording;
+import io.etcdaws.backup.rules.restore.NewestStateRules;
 import io.etcdaws.backup.rules.restore.PointInTime;
 import io.etcdaws.backup.rules.restore.ReplayHashCheck;
 import io.etcdaws.backup.rules.restore.RestoreCandidate;
 import io.etcdaws.backup.rules.restore.RestoreCandidateRanking;
+import io.etcdaws.backup.rules.restore.RestoreConsent;
 import io.etcdaws.backup.rules.restore.RestoreIntent;
 import io.etcdaws.backup.rules.restore.RestoreInventory;
 import io.etcdaws.backup.rules.restore.RestoreRefusal;
@@ -74,6 +77,7 @@ final class RestoreSourceLoader {
     private RestoreInventory inventory;
     private Optional<ExitCode> storeFailure = Optional.empty();
     private Optional<ExitCode> dataFailure = Optional.empty();
+    private Optional<String> failureOfChanges = Optional.empty();
     private @Nullable RestoreSelection selection;
     private @Nullable AuthChangeRanking chosen;
 
@@ -104,6 +108,51 @@ final class RestoreSourceLoader {
             readVerdicts(places.nodes().get(), backup().get().backup());
         }
         named.forEach(it -> sources.put(it.candidate().name(), it));
+    }
+
+    private RestoreSourceLoader(RestoreSourceLoader other, RestoreIntent intent, RestoreWorkspace workspace) {
+        this.ports = other.ports;
+        this.workspace = workspace;
+        this.intent = intent;
+        this.places = other.places;
+        this.inventory = other.inventory.withoutFetches();
+        this.storeFailure = other.storeFailure;
+        sources.putAll(other.sources);
+    }
+
+    /** Returns a loader for the {@link #newestState} in the same places. */
+    RestoreSourceLoader forEnd(PointInTime end, RestoreWorkspace other) {
+        return new RestoreSourceLoader(
+                this, RestoreIntent.of(end, RestoreConsent.unattended(RestoreRequest.LATEST)), other);
+    }
+
+    /** Returns the newest data that is not distrusted. It fetches no changes while a member serves. */
+    Optional<RestoreCandidate> newestState() throws IOException {
+        Optional<RestoreCandidate> serving = NewestStateRules.servingMember(RestoreSelection.of(intent, inventory));
+        return serving.isPresent() ? serving : NewestStateRules.newest(choice());
+    }
+
+    /** Returns why this loader lacks recorded changes that the store may still have, as the rest of a sentence that begins with "etcd-aws". */
+    Optional<String> whyChangesAreUnread() {
+        return failureOfChanges.or(() -> changes.values().stream()
+                .flatMap(it -> it.stop().stream())
+                .filter(stop -> stop.failure().isPresent())
+                .map(stop -> "cannot fetch the recorded changes (" + stop.why() + ")")
+                .findFirst());
+    }
+
+    /** Returns the loss of the users that are known to be later than those of this data. */
+    List<DataLoss> laterUsersThan(RestoreCandidate data) throws IOException {
+        return AuthChangeRanking.of(data, choice(), this::usersVersion).warnings();
+    }
+
+    /** Refuses the command unless it accepts these losses of the chosen data. */
+    static void requireConsent(List<DataLoss> losses, RestoreCandidate data, RestoreSelection selection)
+            throws RestoreRefusedException {
+        Optional<RestoreRefusal> refusal = selection.refusalOf(losses, data);
+        if (refusal.isPresent()) {
+            throw new RestoreRefusedException(ExitCode.REFUSED, refusal.get());
+        }
     }
 
     private void readVerdicts(NodeDataFinder nodes, BackupReader backup) throws IOException {
@@ -209,6 +258,7 @@ final class RestoreSourceLoader {
             changes.put(snapshot.name(), continued.changes());
             add(List.of(continued.finding()));
         } catch (LocalResourceException e) {
+            failureOfChanges = Optional.of("cannot fetch the recorded changes (" + FileErrors.describe(e) + ")");
             if (!(intent instanceof RestoreIntent.Latest)) {
                 throw e;
             }
@@ -216,6 +266,7 @@ final class RestoreSourceLoader {
             // Other data may fit without them.
             ScratchDirectory.deleteTree(workspace.file("changes"));
         } catch (IOException e) {
+            failureOfChanges = Optional.of("cannot list the recorded changes (" + FileErrors.describe(e) + ")");
             noteUnexamined("cannot list the recorded changes", e);
         }
     }
@@ -235,7 +286,10 @@ final class RestoreSourceLoader {
             if (refusal.isPresent()) {
                 throw new RestoreRefusedException(exitCodeOf(refusal.get(), now), refusal.get());
             }
-            chosen = AuthChangeRanking.of(now.chosen().orElseThrow().data(), now, this::usersVersion);
+            AuthChangeRanking ranked =
+                    AuthChangeRanking.of(now.chosen().orElseThrow().data(), now, this::usersVersion);
+            requireConsent(ranked.warnings(), ranked.data(), now);
+            chosen = ranked;
         }
         return chosen;
     }
@@ -248,7 +302,7 @@ final class RestoreSourceLoader {
         });
     }
 
-    private RestoreSource sourceOf(RestoreCandidate data) throws IOException {
+    RestoreSource sourceOf(RestoreCandidate data) throws IOException {
         RestoreSource base = sources.get(data.baseName());
         if (base == null) {
             BackupInventoryBuilder backup = places.backup().orElseThrow();
@@ -263,7 +317,12 @@ final class RestoreSourceLoader {
     /** Returns the {@linkplain NodeDataFinder#usersVersion version of the users} in the data, or empty if it cannot be read. The plan then has a warning. */
     private OptionalLong usersVersion(RestoreCandidate data) {
         try {
-            return places.nodes().orElseThrow().usersVersion(sourceOf(data));
+            RestoreSource source = sourceOf(data);
+            OptionalLong described =
+                    source.description().map(Snapshot::usersVersion).orElse(OptionalLong.empty());
+            return described.isPresent() || places.nodes().isEmpty() || inventory.hasFlaw(data)
+                    ? described
+                    : places.nodes().get().usersVersion(source);
         } catch (IOException | CommandFailedException e) {
             return OptionalLong.empty();
         }

@@ -26,11 +26,24 @@ final class RestoreWorkspace implements Closeable {
     private record Kept(Optional<Snapshot> description, SnapshotFile file) {}
 
     private final Path parent;
+    private final int copies;
+    private final Path shown;
     private Optional<Kept> kept = Optional.empty();
     private Optional<ScratchDirectory> directory = Optional.empty();
 
     RestoreWorkspace(Path parent) {
+        this(parent, 2, parent.resolveSibling(""));
+    }
+
+    private RestoreWorkspace(Path parent, int copies, Path shown) {
         this.parent = parent;
+        this.copies = copies;
+        this.shown = shown;
+    }
+
+    /** Returns a workspace for a database that is only read, while the restored one has no second copy. */
+    RestoreWorkspace beside(String name) throws IOException {
+        return new RestoreWorkspace(file(name), 1, shown);
     }
 
     Path file(String name) throws IOException {
@@ -42,7 +55,7 @@ final class RestoreWorkspace implements Closeable {
 
     /** Returns the size of the largest database that fits. A restore needs two copies at a time. */
     long room() throws IOException {
-        return (Files.getFileStore(file("")).getUsableSpace() - SPARE_BYTES) / 2;
+        return (Files.getFileStore(file("")).getUsableSpace() - SPARE_BYTES) / copies;
     }
 
     /** Returns the free space that the restore of a database of this size needs. */
@@ -51,11 +64,11 @@ final class RestoreWorkspace implements Closeable {
     }
 
     void requireRoom(String name, long size) throws IOException {
-        long missing = 2 * (size - room());
+        long missing = copies * (size - room());
         if (missing > 0) {
             throw new IOException(name + " needs " + ObservationText.size((missing + 999_999) / 1_000_000 * 1_000_000)
                     + " more free space in "
-                    + parent.getParent()
+                    + shown
                     + ". Enlarge the disk, or move old data (member.old-*, replaced-*.db) to another one");
         }
     }

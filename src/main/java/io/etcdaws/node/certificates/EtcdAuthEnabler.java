@@ -4,11 +4,12 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonPrimitive;
 import io.etcdaws.model.advice.ProblemText;
 import io.etcdaws.platform.ProblemIOException;
-import io.etcdaws.platform.etcd.EtcdClient;
+import io.etcdaws.platform.etcd.ClientRestriction;
 import io.etcdaws.platform.os.Retry;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
@@ -19,14 +20,8 @@ public record EtcdAuthEnabler(CertificateContext context) {
     private static final Duration PAUSE = Duration.ofSeconds(1);
     private static final String STEP = "create etcd's users root and client, and turn on its authentication";
 
-    /** In a range, this is the first key or the end of all keys. */
-    private static final String ALL = "\0";
-
-    /** A role without rights. Once it exists, users and roles are the operator's, so that a deleted one stays deleted. */
-    private static final String MARK = "etcd-aws-restricted";
-
     private static final String MARK_STEP =
-            "create etcd's role " + MARK + ", which records that clients are restricted";
+            "create etcd's role " + ClientRestriction.MARK + ", which records that clients are restricted";
 
     private enum State {
         /** Says nothing about the users, so none may be created. */
@@ -70,7 +65,7 @@ public record EtcdAuthEnabler(CertificateContext context) {
             }
             Optional<String> failure = Optional.of(found.answer());
             if (found.state() != State.UNANSWERED) {
-                failure = hasBegun ? turnOn(etcd) : send(etcd, addRole(MARK));
+                failure = hasBegun ? turnOn(etcd) : send(etcd, addRole(ClientRestriction.MARK));
             }
             if (failure.isEmpty() && inspect(etcd).state() == State.RESTRICTED) {
                 return List.of(hasBegun ? STEP : MARK_STEP);
@@ -90,7 +85,7 @@ public record EtcdAuthEnabler(CertificateContext context) {
         EtcdTlsCall call = etcd.callAsRoot("/v3/auth/role/list", "{}");
         List<JsonElement> roles = call.list("roles").toList();
         State state = call.succeeded() ? State.UNRESTRICTED : State.UNANSWERED;
-        if (roles.contains(new JsonPrimitive(MARK))) {
+        if (roles.contains(new JsonPrimitive(ClientRestriction.MARK))) {
             state = State.RESTRICTED;
         } else if (roles.contains(new JsonPrimitive("client"))) {
             state = State.UNMARKED;
@@ -112,20 +107,18 @@ public record EtcdAuthEnabler(CertificateContext context) {
                 return Optional.of(call.answer());
             }
         }
-        // Clients may write all keys except the membership lock.
-        return send(
-                etcd,
-                addRole("client"),
-                allowClients("READ", ALL, ALL),
-                allowClients("WRITE", ALL, EtcdClient.LOCK_KEY),
-                allowClients("WRITE", EtcdClient.LOCK_KEY + "\0", ALL),
+        List<Request> requests = new ArrayList<>(List.of(addRole("client")));
+        ClientRestriction.PERMISSIONS.forEach(
+                it -> requests.add(allowClients(it.writes() ? "WRITE" : "READ", it.from(), it.to())));
+        requests.addAll(List.of(
                 addUser("client"),
                 grantOwnRole("client"),
                 addRole("root"),
                 addUser("root"),
                 grantOwnRole("root"),
                 new Request("enable", "{}"),
-                addRole(MARK));
+                addRole(ClientRestriction.MARK)));
+        return send(etcd, requests.toArray(Request[]::new));
     }
 
     private static Optional<String> send(LocalEtcdClient etcd, Request... requests) {

@@ -10,6 +10,9 @@ import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -66,8 +69,34 @@ public final class DatabaseEditor implements Closeable {
                 Map.of());
     }
 
+    /** Gives a bucket this content, unless it has that already in the file that this editor was opened with. */
+    public void replaceIfDifferent(DatabaseFile file, String bucket, Content content) throws IOException {
+        if (!Arrays.equals(digestOf(content), digestOf(visitor -> file.visit(bucket, visitor)))) {
+            replace(bucket, content);
+        }
+    }
+
+    private static byte[] digestOf(Content content) throws IOException {
+        MessageDigest digest;
+        try {
+            digest = MessageDigest.getInstance("SHA-256");
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException(e);
+        }
+        content.visit((key, value) -> {
+            digest.update(ByteBuffer.allocate(Long.BYTES)
+                    .putInt(key.remaining())
+                    .putInt(value.remaining())
+                    .flip());
+            digest.update(key.duplicate());
+            digest.update(value.duplicate());
+            return true;
+        });
+        return digest.digest();
+    }
+
     /** Gives a bucket this content, and creates it if necessary. */
-    public void replace(String bucket, Content content) throws IOException {
+    void replace(String bucket, Content content) throws IOException {
         BboltTreeWriter tree = new BboltTreeWriter(pages, false);
         content.visit((key, value) -> {
             tree.add(key, value);
@@ -102,8 +131,11 @@ public final class DatabaseEditor implements Closeable {
                         .putLong(0, tree.finish()));
     }
 
-    /** Makes all changes visible at once. A checksum at the end of the file is removed. */
+    /** Makes all changes visible at once, and removes a checksum from the end of the file. Without changes, it writes nothing. */
     public void commit() throws IOException {
+        if (nextPage == before.pages()) {
+            return;
+        }
         BboltTreeWriter tree = new BboltTreeWriter(pages, true);
         for (Map.Entry<String, ByteBuffer> bucket : buckets.entrySet()) {
             tree.add(ISO_8859_1.encode(bucket.getKey()), bucket.getValue());

@@ -100,7 +100,7 @@ public final class DurableFiles {
         return existed;
     }
 
-    private static void flushTree(Path top) throws IOException {
+    public static void flushTree(Path top) throws IOException {
         try (Stream<Path> paths = Files.walk(top)) {
             for (Path path : paths.toList()) {
                 if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {

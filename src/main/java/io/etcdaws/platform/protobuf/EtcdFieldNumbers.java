@@ -50,6 +50,19 @@ public final class EtcdFieldNumbers {
     public static final int ALARM_MEMBER_MEMBER_ID = 1;
     public static final int ALARM_MEMBER_ALARM = 2;
 
+    // Each request about a user or a role begins with its name
+    public static final int AUTH_REQUEST_NAME = 1;
+    public static final int AUTH_USER_ADD_REQUEST_PASSWORD = 2;
+    public static final int AUTH_USER_ADD_REQUEST_OPTIONS = 3;
+    public static final int AUTH_USER_GRANT_ROLE_REQUEST_ROLE = 2;
+    public static final int AUTH_ROLE_GRANT_PERMISSION_REQUEST_PERM = 2;
+
+    // authpb/auth.proto
+    public static final int USER_ADD_OPTIONS_NO_PASSWORD = 1;
+    public static final int PERMISSION_PERM_TYPE = 1;
+    public static final int PERMISSION_KEY = 2;
+    public static final int PERMISSION_RANGE_END = 3;
+
     // leasepb/lease.proto
     public static final int LEASE_TTL = 2;
 
@@ -68,6 +81,13 @@ public final class EtcdFieldNumbers {
     public static final int INTERNAL_RAFT_REQUEST_LEASE_REVOKE = 9;
     public static final int INTERNAL_RAFT_REQUEST_ALARM = 10;
     public static final int INTERNAL_RAFT_REQUEST_HEADER = 100;
+    public static final int INTERNAL_RAFT_REQUEST_AUTH_ENABLE = 1000;
+    public static final int INTERNAL_RAFT_REQUEST_AUTH_USER_ADD = 1100;
+    public static final int INTERNAL_RAFT_REQUEST_AUTH_USER_DELETE = 1101;
+    public static final int INTERNAL_RAFT_REQUEST_AUTH_USER_GRANT_ROLE = 1104;
+    public static final int INTERNAL_RAFT_REQUEST_AUTH_ROLE_ADD = 1200;
+    public static final int INTERNAL_RAFT_REQUEST_AUTH_ROLE_DELETE = 1201;
+    public static final int INTERNAL_RAFT_REQUEST_AUTH_ROLE_GRANT_PERMISSION = 1203;
     public static final int REQUEST_HEADER_ID = 1;
     public static final int REQUEST_HEADER_USERNAME = 2;
     public static final int REQUEST_HEADER_AUTH_REVISION = 3;

@@ -232,7 +232,7 @@ class InterruptedRestoreTest extends RestoreFixture {
         private static final RestoreRequest LATEST = RestoreRequest.LATEST;
         private static final RestoreRequest GO_BACK =
                 RestoreRequest.of(new DataName.OfSnapshot(BackupCase.idOf(20))).replacing(true);
-        private static final String REVOKED = "no leases to end";
+        private static final String REVOKED = "All leases end";
 
         private NodeWithKeys node() throws IOException {
             Path disk = Files.createTempDirectory(directory, "disk");

@@ -93,18 +93,21 @@ class ReleasedRestoreTest {
         var replacing = new RestoreRecord(
                 ClusterId.parseHex("acb6cb47025edfe5"),
                 Optional.of(1895624027L),
-                Optional.of(
-                        new RestoreRequestIdentity(RequestedData.parse("latest"), "latest", Optional.empty(), false)),
+                Optional.of(new RestoreRequestIdentity(
+                        RequestedData.parse("latest"), "latest", Optional.empty(), false, false)),
                 true,
+                Optional.empty(),
                 Optional.empty(),
                 Optional.of("member.old-20270102T020428Z"),
                 new RestoreRecord.Claiming());
         var goingBack = new RestoreRecord(
                 ClusterId.parseHex("9cb04a60683a02ec"),
                 Optional.of(895985255L),
-                Optional.of(new RestoreRequestIdentity(RequestedData.parse(moment), moment, Optional.empty(), false)),
+                Optional.of(new RestoreRequestIdentity(
+                        RequestedData.parse(moment), moment, Optional.empty(), false, false)),
                 true,
                 Optional.of(new ReplaceableRevisionLimit(replacing.cluster(), 1798855457569004L, Optional.empty())),
+                Optional.empty(),
                 Optional.of("member.old-20270102T020518Z"),
                 new RestoreRecord.Placing(
                         Instant.parse("2027-01-02T02:05:19.134956500Z"),
@@ -133,8 +136,10 @@ class ReleasedRestoreTest {
                         RequestedData.parse("/srv/my backup.db"),
                         "my backup.db",
                         Optional.of(Instant.parse("2026-12-27T15:52:00Z")),
+                        false,
                         false)),
                 false,
+                Optional.empty(),
                 Optional.empty(),
                 Optional.of("member.old-20261227T155200Z"),
                 new RestoreRecord.Cancelling(Optional.of(ClusterId.parseHex("e352a8fdc4d1ca52"))));

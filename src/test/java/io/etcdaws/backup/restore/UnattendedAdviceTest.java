@@ -35,7 +35,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** A restore that nobody has typed has no command to repeat, and none to add an option to. */
 class UnattendedAdviceTest extends RestoreFixture {
     private static final RestoreRequestIdentity LATEST =
-            new RestoreRequestIdentity(RequestedData.parse("latest"), "latest", Optional.empty(), false);
+            new RestoreRequestIdentity(RequestedData.parse("latest"), "latest", Optional.empty(), false, false);
     private static final RestoreStateMachine COURSE =
             new RestoreStateMachine(RestoreRequest.LATEST, LATEST, Duration.ZERO);
     private static final RestoreRecord RECORD = new RestoreRecord(
@@ -43,6 +43,7 @@ class UnattendedAdviceTest extends RestoreFixture {
             Optional.empty(),
             Optional.of(LATEST),
             false,
+            Optional.empty(),
             Optional.empty(),
             Optional.empty(),
             new RestoreRecord.Claiming());
@@ -107,7 +108,7 @@ class UnattendedAdviceTest extends RestoreFixture {
     void nobodyIsToldToRepeatAnInterruptedRecoveryOrFirstRestore(boolean recovers) {
         RestoreStateMachine other = new RestoreStateMachine(
                 RestoreRequest.of("/file"),
-                new RestoreRequestIdentity(RequestedData.parse("/file"), "/file", Optional.empty(), false),
+                new RestoreRequestIdentity(RequestedData.parse("/file"), "/file", Optional.empty(), false, false),
                 Duration.ZERO);
         RestoreDiskState disk = new RestoreDiskState(
                 Optional.of(RECORD), false, Optional.of(RECORD.cluster()), Optional.empty(), Optional.empty());

@@ -2,6 +2,7 @@ package io.etcdaws.it.leases;
 
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.it.KeyClient;
@@ -13,7 +14,6 @@ import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -50,7 +50,7 @@ class ElectionIT extends RecordingTest {
 
     private record Handover(LabNode node, Processes.Running earlier, Processes.Running later) {}
 
-    private Handover restoredToBeforeAHandover(String... options) {
+    private Handover revokedBeforeAHandover() {
         Recorded cluster = recorded();
         LabNode node = cluster.etcd().node();
         Processes.Running earlier = candidate(node, "earlier");
@@ -65,32 +65,52 @@ class ElectionIT extends RecordingTest {
         kill(cluster.program());
         node.machine().boot();
 
-        Stream<String> restore =
-                Stream.of("snapshot", "restore", "latest", "--revision", Long.toString(moment), "--replace", "--yes");
         assertSays(
-                node.run(Stream.concat(restore, Stream.of(options)).toArray(String[]::new))
+                node.run(
+                                "snapshot",
+                                "restore",
+                                "latest",
+                                "--revision",
+                                Long.toString(moment),
+                                "--replace",
+                                "--revoke-leases",
+                                "--yes")
                         .succeeded(),
                 "2 below jobs/");
         return new Handover(node, earlier, later);
     }
 
+    /** Each restore goes back to before the last handover. The former leader keeps its session, as a leader does that resigns. */
     @Test
-    void withoutTheOptionEtcdNamesTheEarlierLeaderAndTheLaterOneIsNotTold() {
-        Handover restored = restoredToBeforeAHandover();
+    void thereIsOneLeaderAcrossTenRestores() {
+        LabNode node = groupOf(1).serving().node(0).knowingItsData();
+        Processes.Running first = candidate(node, "candidate-0");
+        Awaitility.await("the first leader").until(() -> leads(first));
+        Processes.Running leader = first;
+        node.machine().boot();
+        for (int turn = 1; turn <= 10; turn++) {
+            Processes.Running next = candidate(node, "candidate-" + turn);
+            Awaitility.await("the next candidate")
+                    .until(() -> candidateKeys(node).size() == 2);
+            assertTrue(leads(leader), "the leader of turn " + turn);
+            assertFalse(leads(next), "the next candidate of turn " + turn);
+            String file = directory.resolve(turn + ".db").toString();
+            node.etcdctl("snapshot", "save", file).succeeded();
+            etcdctl(node, "del " + candidateKeys(node).get(0));
+            Awaitility.await("the handover").until(() -> leads(next));
+            List<String> elected = candidateKeys(node);
 
-        Awaitility.await("two leaders")
-                .during(RENEWAL.plus(MARGIN))
-                .atMost(RENEWAL.multipliedBy(3))
-                .pollInterval(Duration.ofSeconds(1))
-                .until(() -> leads(restored.earlier()) && leads(restored.later()));
-        assertEquals(
-                "earlier\n",
-                etcdctl(restored.node(), "get jobs/ --prefix --sort-by=CREATE --limit=1 --print-value-only"));
+            node.run("snapshot", "restore", file, "--replace", "--yes").succeeded();
+
+            assertEquals(elected, candidateKeys(node));
+            assertTrue(leads(next));
+            leader = next;
+        }
     }
 
     @Test
     void withTheOptionEachCandidateLearnsByItsNextRenewalThatItsSessionIsGone() {
-        Handover restored = restoredToBeforeAHandover("--revoke-leases");
+        Handover restored = revokedBeforeAHandover();
 
         assertEquals(List.of(), candidateKeys(restored.node()));
         Awaitility.await("the end of both sessions")

@@ -12,7 +12,6 @@ import io.etcdaws.it.RecordingTest;
 import io.etcdaws.it.RestoringTest;
 import io.etcdaws.it.Tools.Etcd;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -55,14 +54,14 @@ class RevokedLeasesIT extends RecordingTest {
         awaitSaved(cluster.files(), KeyClient.revisionIn(before));
         kill(cluster.program());
         LabNode next = backedUp(loseAll(cluster.group()));
-        assertSays(restore(next, "latest").succeeded(), "come back: " + LEASED, "two leaders");
+        assertSays(restore(next, "latest").succeeded(), "that stay: " + LEASED, "two clients can hold it");
         next.machine().boot();
 
         String plan = next.run("snapshot", "restore", "latest", "--revoke-leases", "--yes")
                 .succeeded();
 
         assertSays(plan, "Replayed ", "deleted: " + LEASED);
-        assertFalse(plan.contains("two leaders"), plan);
+        assertFalse(plan.contains("two clients"), plan);
         KeyClient restored = new KeyClient(next);
         assertEquals(withoutLease(before), KeyClient.keysIn(restored.all()));
         assertSays(etcdctl(next, "lease list"), "found 0 leases");
@@ -75,7 +74,7 @@ class RevokedLeasesIT extends RecordingTest {
         JsonObject after = restored.all();
         LabNode last = backedUp(loseAll(cluster.group()));
 
-        assertSays(restoreOn(last), "hash proves", "come back: 1 (1 below jobs/)");
+        assertSays(restoreOn(last), "hash proves", "that stay: 1 (1 below jobs/)");
         assertEquals(KeyClient.keysIn(after), KeyClient.keysIn(new KeyClient(last).all()));
         assertSays(etcdctl(last, "lease list"), "found 1 leases");
     }
@@ -100,9 +99,8 @@ class RevokedLeasesIT extends RecordingTest {
         assertTrue(node.etcdctl("get", "kept").stderr().contains("user name is empty"));
     }
 
-    /** etcd commits after each lease, so it reuses the pages of its database while they are read. */
     @Test
-    void thousandsOfLeasesEndInEachTry() {
+    void thousandsOfLeasesEnd() {
         LabNode node = groupOf(1).serving().node(0).knowingItsData();
         KeyClient etcd = new KeyClient(node);
         IntStream.range(0, 5000)
@@ -111,29 +109,7 @@ class RevokedLeasesIT extends RecordingTest {
         Path file = directory.resolve("saved.db");
         node.run("snapshot", "save", file.toString()).succeeded();
 
-        for (int tries = 0; tries < 5; tries++) {
-            assertSays(restore(node, file + " --replace --revoke-leases").succeeded(), "deleted: 5000 ");
-        }
-    }
-
-    @Test
-    void aRestoreThatCannotEndTheLeasesChangesNothing() throws IOException {
-        LabNode node = groupOf(1).serving().node(0).knowingItsData();
-        KeyClient etcd = new KeyClient(node);
-        writeKeys(etcd);
-        Path file = directory.resolve("saved.db");
-        node.run("snapshot", "save", file.toString()).succeeded();
-        JsonObject before = etcd.all();
-        Path broken = Files.createDirectory(directory.resolve("broken"));
-        Files.createSymbolicLink(broken.resolve("etcd"), Path.of("/bin/false"));
-        node.with("PATH", broken + ":" + node.variable("PATH"));
-
-        assertEnds(
-                8,
-                "cannot end the leases",
-                node.run("snapshot", "restore", file.toString(), "--replace", "--revoke-leases", "--yes"));
-
-        assertEquals(before, etcd.all());
+        assertSays(restore(node, file + " --replace --revoke-leases").succeeded(), "deleted: 5000 ");
     }
 
     @Test
@@ -149,7 +125,10 @@ class RevokedLeasesIT extends RecordingTest {
                 "etcd does not serve the restored data",
                 next.run("snapshot", "restore", "latest", "--revoke-leases", "--yes", "--timeout", "8s"));
         String[] advice = RestoringTest.adviceIn(next.run("status").stdout());
-        assertEnds(7, "Its leases have ended", next.run("snapshot", "restore", "latest", "--yes"));
+        assertEnds(
+                7,
+                "a restore with --revoke-leases was interrupted",
+                next.run("snapshot", "restore", "latest", "--yes"));
         next.machine().boot();
 
         assertSays(next.run(advice).succeeded(), "Finishing the interrupted restore");

@@ -7,10 +7,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * Corrects the choice of the latest data for users and roles, whose changes raise no revision. Among data with the same revision, the data with the
- * latest users wins. A warning names other data that has later users.
+ * latest users wins. Later users in other data are a loss.
  */
 public record AuthChangeRanking(RestoreCandidate data, List<DataLoss> warnings) {
     private static final long NEVER_CHANGED = DatabaseStatus.usersVersion(1, false);
@@ -27,9 +28,9 @@ public record AuthChangeRanking(RestoreCandidate data, List<DataLoss> warnings) 
         Map<RestoreCandidate, Long> rivals = new LinkedHashMap<>();
         for (RestoreCandidate rival : rivalsOf(chosen, selection)) {
             OptionalLong version = versions.apply(rival);
-            if (version.isEmpty()) {
+            if (version.isEmpty() && rival.isOnNode()) {
                 warnings.add(unreadable(rival));
-            } else if (version.getAsLong() > NEVER_CHANGED) {
+            } else if (version.orElse(0) > NEVER_CHANGED) {
                 rivals.put(rival, version.getAsLong());
             }
         }
@@ -42,28 +43,35 @@ public record AuthChangeRanking(RestoreCandidate data, List<DataLoss> warnings) 
         }
         Map.Entry<RestoreCandidate, Long> best = rivals.entrySet().stream()
                 .filter(it -> it.getValue() > ofChosen.getAsLong() && hasSameKeys(it.getKey(), chosen))
-                .filter(it -> it.getKey().kind() != RestoreCandidate.Kind.OUT_OF_REACH)
+                .filter(it -> it.getKey().isOnNode() && it.getKey().kind() != RestoreCandidate.Kind.OUT_OF_REACH)
                 .max(Map.Entry.comparingByValue())
                 .orElse(Map.entry(chosen, ofChosen.getAsLong()));
         rivals.entrySet().stream()
                 .filter(it -> it.getValue() > best.getValue())
                 .forEach(it -> warnings.add(DataLoss.newer(
-                        DataLoss.Need.NOTHING,
-                        "Later changes of users or roles will be lost. Make them again after the restore. They are in "
-                                + it.getKey())));
+                        DataLoss.Need.CONFIRMATION,
+                        "later changes of users or roles will be lost. They are in " + it.getKey())));
         return new AuthChangeRanking(best.getKey(), warnings);
     }
 
     /**
-     * Returns the data on the nodes that may have later users than the chosen data. A replay has the users of its snapshot, so data with a lower
-     * revision can have later ones.
+     * Returns the data that may have later users than the chosen data: that on the nodes, and later snapshots that cannot be used. A replay has the
+     * users of its snapshot, so data with a lower revision can have later ones.
      */
     private static List<RestoreCandidate> rivalsOf(RestoreCandidate chosen, RestoreSelection selection) {
-        return selection.ranked().stream()
-                .filter(it -> selection.intent() instanceof RestoreIntent.Latest && it.isOnNode() && !it.equals(chosen))
+        RestoreInventory inventory = selection.inventory();
+        Stream<RestoreCandidate> onNodes = selection.ranked().stream()
                 .filter(it ->
-                        it.isOfSameCluster(chosen) && !selection.inventory().isSuspect(it))
-                .filter(it -> hasSameKeys(it, chosen) || chosen.kind() == RestoreCandidate.Kind.CHANGES)
+                        it.isOnNode() && (hasSameKeys(it, chosen) || chosen.kind() == RestoreCandidate.Kind.CHANGES));
+        Stream<RestoreCandidate> unusable = inventory
+                .all(RestoreCandidate.class)
+                .filter(it -> chosen.isStored() && it.isBase() && inventory.hasFlaw(it))
+                .filter(it -> it.version()
+                        .at()
+                        .isAfter(inventory.baseOf(chosen).version().at()));
+        return Stream.concat(onNodes, unusable)
+                .filter(it -> selection.intent() instanceof RestoreIntent.Latest && !it.equals(chosen))
+                .filter(it -> it.isOfSameCluster(chosen) && !inventory.isSuspect(it))
                 .toList();
     }
 

@@ -45,6 +45,10 @@ public final class LeasedKeySummary {
         return slash < 0 ? fallback : new EtcdKey(key.bytes().substring(0, slash + 1));
     }
 
+    public long total() {
+        return total;
+    }
+
     public boolean isEmpty() {
         return total == 0;
     }

@@ -201,7 +201,7 @@ public record RestoreCandidate(
         return kind == Kind.SNAPSHOT || kind == Kind.BEFORE_RESTORE || kind == Kind.UNDESCRIBED;
     }
 
-    boolean isOnNode() {
+    public boolean isOnNode() {
         return kind == Kind.DATABASE || kind == Kind.RUNNING_MEMBER || kind == Kind.OUT_OF_REACH;
     }
 

@@ -9,6 +9,7 @@ import java.util.List;
 public record RestoreCommandLine(RestoreRequest request) implements ShellCommand {
     public static final String ACCEPT_LOSS = "--accept-data-loss";
     public static final String REVOKE_LEASES = "--revoke-leases";
+    public static final String OLD_USERS = "--old-users";
 
     @Override
     public List<String> words() {
@@ -28,6 +29,9 @@ public record RestoreCommandLine(RestoreRequest request) implements ShellCommand
         }
         if (request.revokesLeases()) {
             words.add(REVOKE_LEASES);
+        }
+        if (request.oldUsers()) {
+            words.add(OLD_USERS);
         }
         if (request.dryRun()) {
             words.add("--dry-run");

@@ -109,6 +109,23 @@ public final class RestoreInventory {
                 .with(snapshot);
     }
 
+    /** Returns this inventory without what the fetching of data has shown, because that depends on the moment that was asked for. */
+    public RestoreInventory withoutFetches() {
+        Predicate<InventoryEntry> isOfFetch = entry -> entry instanceof InventoryEntry.Continuation
+                || (entry instanceof InventoryEntry.Flaw flaw
+                        && (flaw.kind() == InventoryEntry.Flaw.Kind.DAMAGED
+                                || flaw.kind() == InventoryEntry.Flaw.Kind.FAILED));
+        return new RestoreInventory(
+                location,
+                group,
+                histories,
+                findings.stream().filter(isOfFetch.negate()).toList());
+    }
+
+    public boolean hasFlaw(RestoreCandidate data) {
+        return flawOf(data).isPresent();
+    }
+
     public <T extends InventoryEntry> Stream<T> all(Class<T> kind) {
         return byKind.getOrDefault(kind, List.of()).stream().map(kind::cast);
     }

@@ -42,6 +42,36 @@ record RestoreRefusalFormatter(RestoreSelection selection, RestoreCandidateRanki
         return objections.isEmpty() ? Optional.empty() : Optional.of(refusal(objections));
     }
 
+    /** Returns the refusal of losses that no other data avoids. */
+    Optional<RestoreRefusal> of(List<DataLoss> losses, RestoreCandidate data) {
+        List<DataLoss> objections = losses.stream()
+                .filter(it -> !ranking.intent().consent().accept(it.need()))
+                .toList();
+        if (objections.isEmpty()) {
+            return Optional.empty();
+        }
+        Fix remedies = remediesOf(objections);
+        RestoreRefusal.Alternative anyway = new RestoreRefusal.Alternative(data, again().acceptingLoss(true));
+        return Optional.of(new RestoreRefusal(
+                RestoreRefusal.Cause.LOSS,
+                new Problem(
+                        ProblemText.of(textOf(objections)).plus(Unchanged.SENTENCE),
+                        remedies.then(anyway.advise((remedies.isEmpty() ? "" : "or ") + "accept that loss"))),
+                objections,
+                Optional.of(anyway)));
+    }
+
+    private static String textOf(List<DataLoss> losses) {
+        return losses.stream().map(DataLoss::text).collect(Collectors.joining(". Also, "));
+    }
+
+    private static Fix remediesOf(List<DataLoss> losses) {
+        return new Fix(losses.stream()
+                .flatMap(it -> it.remedy().steps().stream())
+                .distinct()
+                .toList());
+    }
+
     private RestoreRefusal refusal(List<DataLoss> objections) {
         // Data that is damaged also falls short of the moment, which is no second fault.
         boolean isUnusable = objections.stream().anyMatch(it -> it.need() == Need.USABLE_DATA);
@@ -51,10 +81,7 @@ record RestoreRefusalFormatter(RestoreSelection selection, RestoreCandidateRanki
         String mayArrive = ranking.inventory().group().isEmpty() && !isUnusable
                 ? ". If this backup is a copy, more files may still arrive"
                 : "";
-        Fix remedies = new Fix(named.stream()
-                .flatMap(it -> it.remedy().steps().stream())
-                .distinct()
-                .toList());
+        Fix remedies = remediesOf(named);
         Optional<RestoreCandidate> best = selection.best();
         String prefix = remedies.isEmpty() ? "" : "or ";
         Optional<RestoreRefusal.Alternative> alternative = Optional.empty();
@@ -73,11 +100,7 @@ record RestoreRefusalFormatter(RestoreSelection selection, RestoreCandidateRanki
         }
         return new RestoreRefusal(
                 isUnusable ? RestoreRefusal.Cause.UNUSABLE : RestoreRefusal.Cause.LOSS,
-                new Problem(
-                        ProblemText.of(named.stream().map(DataLoss::text).collect(Collectors.joining(". Also, "))
-                                        + mayArrive)
-                                .plus(Unchanged.SENTENCE),
-                        remedies.then(advice)),
+                new Problem(ProblemText.of(textOf(named) + mayArrive).plus(Unchanged.SENTENCE), remedies.then(advice)),
                 named,
                 alternative);
     }

@@ -63,6 +63,18 @@ public final class RestoreSelection {
         return new RestoreRefusalFormatter(this, ranking, lossRules).find();
     }
 
+    /** Returns the refusal of losses that are found after the choice, or empty if the command accepts them all. */
+    public Optional<RestoreRefusal> refusalOf(List<DataLoss> losses, RestoreCandidate data) {
+        return new RestoreRefusalFormatter(this, ranking, lossRules).of(losses, data);
+    }
+
+    /** Returns whether the command may use this data, and nothing speaks against its values. */
+    boolean mayUseWithoutDoubt(RestoreCandidate data) {
+        return ranking.takes(data)
+                && inventory().baseOf(data).kind() != Kind.UNDESCRIBED
+                && lossRules.suspectIn(data).isEmpty();
+    }
+
     /**
      * Returns what the data would lose. The caller passes the data, because its revision may only be known after it
      * was read.

@@ -14,6 +14,7 @@ import java.util.Optional;
  * @param checksum the checksum of the prepared database, or empty if an earlier version has prepared it or the record was lost
  * @param request the requested data, or empty if the record was lost, and rebuilt from the group's tag
  * @param ownLimit the newest data that this node may give up. It applies only here, so the tag does not have it
+ * @param newest the state that the prepared data has its leases and users from, if the etcd of this node goes on from it
  * @param kept the name of the directory that the old data gets, or has got
  */
 public record RestoreRecord(
@@ -22,8 +23,12 @@ public record RestoreRecord(
         Optional<RestoreRequestIdentity> request,
         boolean goesBack,
         Optional<ReplaceableRevisionLimit> ownLimit,
+        Optional<NewestState> newest,
         Optional<String> kept,
         Stage stage) {
+
+    /** Names a cluster, and a revision of it. */
+    public record NewestState(ClusterId cluster, long revision) {}
 
     /** Names the step that the restore is taking. */
     public sealed interface Stage {}
@@ -45,10 +50,14 @@ public record RestoreRecord(
     public record Cancelling(Optional<ClusterId> old) implements Stage {}
 
     public RestoreRecord at(Stage next) {
-        return new RestoreRecord(cluster, checksum, request, goesBack, ownLimit, kept, next);
+        return new RestoreRecord(cluster, checksum, request, goesBack, ownLimit, newest, kept, next);
+    }
+
+    public RestoreRecord withChecksum(long other) {
+        return new RestoreRecord(cluster, Optional.of(other), request, goesBack, ownLimit, newest, kept, stage);
     }
 
     public RestoreRecord keeping(String name) {
-        return new RestoreRecord(cluster, checksum, request, goesBack, ownLimit, Optional.of(name), stage);
+        return new RestoreRecord(cluster, checksum, request, goesBack, ownLimit, newest, Optional.of(name), stage);
     }
 }

@@ -11,9 +11,10 @@ import java.util.Optional;
  * @param typed the source with the times as the operator has typed them. "A minute ago" stays the same text
  * @param fileWritten when the source was last modified, if it is a file that the restore does not change itself
  * @param revokesLeases whether the leases of that data end
+ * @param oldUsers whether the users of that data come back
  */
 public record RestoreRequestIdentity(
-        RequestedData exact, String typed, Optional<Instant> fileWritten, boolean revokesLeases) {
+        RequestedData exact, String typed, Optional<Instant> fileWritten, boolean revokesLeases, boolean oldUsers) {
     boolean repeats(RestoreRequestIdentity earlier) {
         return exact.equals(earlier.exact) || typed.equals(earlier.typed);
     }

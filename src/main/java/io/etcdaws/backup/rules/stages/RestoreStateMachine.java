@@ -111,37 +111,39 @@ public record RestoreStateMachine(RestoreRequest request, RestoreRequestIdentity
                         .map(earlier -> byRecord(it, earlier, seen))
                         .orElseGet(() -> byTag(it, seen)))
                 .flatMap(step -> step instanceof RestoreStep.Resume resume
-                        ? withRequestedLeases(resume, seen)
+                        ? withRequestedOptions(resume, seen)
                         : Optional.of(step));
     }
 
     /**
-     * Resumes a restore only if it has treated the leases as this command asks. Otherwise the data is prepared again. Data that is in place may have
-     * taken writes, so the command is refused in that case.
+     * Resumes a restore only if it has treated the leases and the users as this command asks. Otherwise the data is prepared again. Data that is in
+     * place may have taken writes, so the command is refused in that case.
      */
-    private Optional<RestoreStep> withRequestedLeases(RestoreStep.Resume resume, Observation seen) {
-        boolean revoked = resume.record()
-                .request()
-                .map(RestoreRequestIdentity::revokesLeases)
+    private Optional<RestoreStep> withRequestedOptions(RestoreStep.Resume resume, Observation seen) {
+        Optional<RestoreRequestIdentity> earlier = resume.record().request();
+        boolean revoked = earlier.map(RestoreRequestIdentity::revokesLeases)
                 .or(() -> RestoreClaim.in(seen).wanted().map(RequestedRestoreSource::revokesLeases))
                 .orElse(false);
-        if (revoked == request.revokesLeases()) {
+        boolean oldUsers = earlier.filter(RestoreRequestIdentity::oldUsers).isPresent();
+        if (revoked == request.revokesLeases() && oldUsers == request.oldUsers()) {
             return Optional.of(resume);
         }
         if (!resume.placed()) {
             return Optional.empty();
         }
-        RestoreRequest same = resume.record()
-                .request()
-                .filter(it -> identity.repeats(it) && !it.hasExactTimes())
+        RestoreRequest same = earlier.filter(it -> identity.repeats(it) && !it.hasExactTimes())
                 .map(it -> request.with(it.exact()))
                 .orElse(request);
+        String option = revoked == request.revokesLeases()
+                ? (oldUsers ? "with " : "without ") + RestoreCommandLine.OLD_USERS
+                : (revoked ? "with " : "without ") + RestoreCommandLine.REVOKE_LEASES;
         return Optional.of(new RestoreStep.Refuse(new Problem(
-                ProblemText.of("a restore " + (revoked ? "with " : "without ") + RestoreCommandLine.REVOKE_LEASES
-                                + " was interrupted on this node, and its data is already in place. "
-                                + (revoked ? "Its leases have ended" : "Its old locks and leader keys have come back"))
+                ProblemText.of("a restore " + option
+                                + " was interrupted on this node, and its data is already in place")
                         .plus(Unchanged.SENTENCE),
-                Fix.of("finish that restore", same.revokingLeases(revoked).commandLine()))));
+                Fix.of(
+                        "finish that restore",
+                        same.revokingLeases(revoked).withOldUsers(oldUsers).commandLine()))));
     }
 
     /**
@@ -172,6 +174,7 @@ public record RestoreStateMachine(RestoreRequest request, RestoreRequestIdentity
                 Optional.empty(),
                 Optional.empty(),
                 !request.until().isLatest(),
+                Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
                 new RestoreRecord.Claiming());

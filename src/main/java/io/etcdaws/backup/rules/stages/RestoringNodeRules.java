@@ -289,6 +289,21 @@ public final class RestoringNodeRules {
     }
 
     /**
+     * Returns whether the old cluster can still accept a write that this node's etcd would not get. As long as it can, that etcd keeps running, so
+     * that it stops with the last leases and users.
+     */
+    public static boolean othersMayHaveQuorum(Start start, Observation observation) {
+        return observation.ownEtcd() instanceof PeerState.Serving own
+                && own.healthy()
+                && (start.kind() == Start.Kind.UNTAGGED
+                        || (start.kind() == Start.Kind.MUST_WAIT
+                                && start.instances().size()
+                                        >= ClusterView.quorumOf((int) own.members().stream()
+                                                .filter(Member::voter)
+                                                .count())));
+    }
+
+    /**
      * Returns whether an instance runs another cluster although it has confirmed the restore. It may have formed one from an old
      * answer of AWS, without the tag.
      */

@@ -89,6 +89,10 @@ public final class HttpEtcdClient implements MaintenanceClient {
         return connections.credentials().login().isPresent();
     }
 
+    public Credentials credentials() {
+        return connections.credentials();
+    }
+
     /** Closes the idle connections, and each other one when its call has ended. */
     public void closeConnections() {
         connections.close();

@@ -356,7 +356,7 @@ class RestoreSelectionTest {
     }
 
     @Test
-    void goingBackAlsoTakesTheUsersBack() {
+    void laterUsersDoNotChangeWhichDataANameMeans() {
         RestoreCandidate snapshot = snapshot(60);
         serving(60);
         replace = true;
@@ -364,6 +364,56 @@ class RestoreSelectionTest {
 
         assertEquals(
                 snapshot, byUsers(Map.of(snapshot, 5, candidates.get(1), 7)).data());
+    }
+
+    @Test
+    void laterUsersInADamagedSnapshotAreALoss() {
+        RestoreCandidate earlier = snapshot(10);
+        RestoreCandidate damaged = snapshot(50);
+        damage(damaged);
+        RestoreCandidate replayed = continued(earlier, 60, T0);
+
+        assertEquals(List.of(), byUsers(Map.of(replayed, 5, damaged, 5)).warnings());
+        List<DataLoss> losses = byUsers(Map.of(replayed, 5, damaged, 7)).warnings();
+        assertTrue(choice().refusalOf(losses, replayed).isPresent());
+        acceptsLoss = true;
+        assertEquals(Optional.empty(), choice().refusalOf(losses, replayed));
+    }
+
+    @Test
+    void theNewestStateIsOnANodeUnlessItIsBehindOrDiffers() {
+        RestoreCandidate snapshot = snapshot(60);
+        withoutQuorum(1, 59);
+        assertEquals(Optional.of(snapshot), NewestStateRules.newest(choice()));
+
+        RestoreCandidate equal = withoutQuorum(2, 60);
+        assertEquals(Optional.of(equal), NewestStateRules.newest(choice()));
+
+        findings.add(InventoryEntry.Distrust.memberDiffers(equal.name()));
+        assertEquals(Optional.of(snapshot), NewestStateRules.newest(choice()));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"5000000000, true", "70, false"})
+    void aRestoredClusterContinuesTheHistoryOfTheDataAndAnEmptyOneDoesNot(long revision, boolean continues) {
+        tag = "c2 replaces c1";
+        RestoreCandidate data = snapshot(60);
+        stored(Kind.SNAPSHOT, 0xc2, revision);
+
+        assertEquals(
+                Optional.of(continues ? PointInTime.LATEST : PointInTime.endOf(CLUSTER)),
+                new NewestStateRules(data).endIn(choice().inventory(), List.of(), true));
+    }
+
+    @Test
+    void aFileIsForeignUnlessItListsAKnownMember() {
+        RestoreCandidate snapshot = snapshot(60);
+        NewestStateRules file = new NewestStateRules(new RestoreCandidate(
+                "file", "file", Kind.GIVEN, new DataStateVersion(Optional.empty(), 5, T0), List.of()));
+        RestoreCandidate.KnownMember stranger = new RestoreCandidate.KnownMember("default", Samples.address(1));
+
+        assertEquals(Optional.empty(), file.endIn(choice().inventory(), List.of(stranger), true));
+        assertEquals(Optional.of(PointInTime.LATEST), file.endIn(choice().inventory(), snapshot.members(), true));
     }
 
     @Test

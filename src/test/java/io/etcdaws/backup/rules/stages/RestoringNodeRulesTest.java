@@ -211,7 +211,7 @@ class RestoringNodeRulesTest {
         Scene scene = scene("b").data(data).tag("restoring c2 on i-0000000a replaces c1 data:latest");
         RestoreStateMachine stateMachine = new RestoreStateMachine(
                 RestoreRequest.LATEST,
-                new RestoreRequestIdentity(RequestedData.parse("latest"), "latest", Optional.empty(), false),
+                new RestoreRequestIdentity(RequestedData.parse("latest"), "latest", Optional.empty(), false, false),
                 Duration.ZERO);
         RestoreDiskState disk = new RestoreDiskState(
                 Optional.empty(), false, Optional.empty(), Optional.of(RESTORED), Optional.empty());

@@ -1,0 +1,287 @@
+package io.etcdaws.backup.restore;
+
+import io.etcdaws.backup.rules.restore.LeasedKeySummary;
+import io.etcdaws.backup.rules.restore.LeasesAndUsers;
+import io.etcdaws.backup.rules.undo.EtcdKey;
+import io.etcdaws.backup.undo.DiskSort;
+import io.etcdaws.backup.undo.UndoScratchSpace;
+import io.etcdaws.platform.datadir.DatabaseEditor;
+import io.etcdaws.platform.datadir.DatabaseFile;
+import io.etcdaws.platform.protobuf.EtcdFieldNumbers;
+import io.etcdaws.platform.protobuf.ProtobufReader;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import java.util.zip.CRC32C;
+
+/**
+ * Gives a database the leases of another one. Each key that has a lease in either of them gets the state that it has in the other one.
+ *
+ * <p>Such a key loses its whole history, because etcd would otherwise derive its create revision and its version from that history. The keys are sorted
+ * on the disk, because there can be millions.
+ */
+final class LeaseTransfer {
+    private static final String LEASES = "lease";
+
+    /** A position in the bucket of keys has a revision, a separator and a number. That of a deletion has one more byte. */
+    private static final int POSITION_BYTES = 17;
+
+    private static final int FILTER_BITS = 1 << 25;
+
+    /** Describes one stored write or deletion. */
+    private record Change(EtcdKey key, EtcdKey position, long lease, long checksum) implements DiskSort.Item {
+        static Change read(DataInputStream in) throws IOException {
+            return new Change(readKey(in), readKey(in), in.readLong(), in.readLong());
+        }
+
+        @Override
+        public byte[] toBytes() {
+            return write(key, position, lease, checksum);
+        }
+
+        long revision() {
+            return bytesOf(position).getLong(0);
+        }
+
+        boolean isWrite() {
+            return position.bytes().length() == POSITION_BYTES;
+        }
+    }
+
+    /** Says which position of the other database a position gets its content from. Without one, it is deleted. */
+    private record Move(EtcdKey key, EtcdKey from) implements DiskSort.Item {
+        static final EtcdKey NOWHERE = new EtcdKey("");
+
+        static Move read(DataInputStream in) throws IOException {
+            return new Move(readKey(in), readKey(in));
+        }
+
+        @Override
+        public byte[] toBytes() {
+            return write(key, from);
+        }
+    }
+
+    private final DatabaseFile data;
+    private final Optional<DatabaseFile> from;
+    private final long[] leases;
+    private final BitSet leasesWithKeys = new BitSet();
+    private final LeasedKeySummary kept = new LeasedKeySummary();
+    private final LeasedKeySummary ended = new LeasedKeySummary();
+
+    /** Has a bit for each key that has had a lease. Most other keys are then not sorted. */
+    private final BitSet filter = new BitSet();
+
+    /** The highest number in any position so far. Two histories can have different keys at one position. */
+    private long lastNumber;
+
+    /** {@code from} may be the data itself. If it is empty, all leases end. */
+    LeaseTransfer(DatabaseFile data, Optional<DatabaseFile> from) throws IOException {
+        this.data = data;
+        this.from = from;
+        this.leases = from.isPresent() ? leasesIn(from.get()) : new long[0];
+    }
+
+    private static long[] leasesIn(DatabaseFile file) throws IOException {
+        LongStream.Builder ids = LongStream.builder();
+        file.visit(LEASES, (id, stored) -> {
+            ids.add(id.getLong(0));
+            return true;
+        });
+        return ids.build().sorted().toArray();
+    }
+
+    /** Passes the changes to an editor of the data. With {@code needKeys}, each lease without a key ends. */
+    LeasesAndUsers.Leases apply(DatabaseEditor editor, boolean needKeys, RestoreWorkspace workspace)
+            throws IOException {
+        boolean dataHasLeases = leasesIn(data).length > 0;
+        if (dataHasLeases) {
+            addToFilter(data);
+        }
+        if (leases.length > 0 && other().isPresent()) {
+            addToFilter(other().get());
+        }
+        if (!filter.isEmpty()) {
+            try (UndoScratchSpace scratch = new UndoScratchSpace(workspace.file(""))) {
+                DiskSort<Move> moves = compareKeys(scratch);
+                if (moves.nextKey().isPresent()) {
+                    editor.edit(data, DatabaseFile.KEYS, () -> nextEdit(moves));
+                }
+            }
+        }
+        editor.replaceIfDifferent(data, LEASES, visitor -> visitLeases(needKeys, visitor));
+        LeasesAndUsers.Origin origin = other().isPresent() ? LeasesAndUsers.Origin.NEWEST : LeasesAndUsers.Origin.DATA;
+        return new LeasesAndUsers.Leases(from.isEmpty() ? LeasesAndUsers.Origin.NONE : origin, kept, ended);
+    }
+
+    private Optional<DatabaseFile> other() {
+        return from.filter(it -> !it.equals(data));
+    }
+
+    private void visitLeases(boolean needKeys, DatabaseFile.Visitor visitor) throws IOException {
+        if (from.isPresent()) {
+            from.get()
+                    .visit(
+                            LEASES,
+                            (id, stored) ->
+                                    (needKeys && !leasesWithKeys.get(Arrays.binarySearch(leases, id.getLong(0))))
+                                            || visitor.visit(id, stored));
+        }
+    }
+
+    private void addToFilter(DatabaseFile file) throws IOException {
+        file.visit(DatabaseFile.KEYS, (position, stored) -> {
+            if (leaseIn(stored) != 0) {
+                filter.set(bitOf(keyIn(stored)));
+            }
+            return true;
+        });
+    }
+
+    private DiskSort<Change> historyOf(Optional<DatabaseFile> file, UndoScratchSpace scratch) throws IOException {
+        DiskSort<Change> history = new DiskSort<>(Change::read, scratch);
+        if (file.isPresent()) {
+            file.get().visit(DatabaseFile.KEYS, (position, stored) -> {
+                lastNumber = Math.max(lastNumber, position.getLong(POSITION_BYTES - Long.BYTES));
+                EtcdKey key = keyIn(stored);
+                if (filter.get(bitOf(key))) {
+                    CRC32C checksum = new CRC32C();
+                    checksum.update(stored.duplicate());
+                    history.add(new Change(key, keyOf(position), leaseIn(stored), checksum.getValue()));
+                }
+                return true;
+            });
+        }
+        return history;
+    }
+
+    private DiskSort<Move> compareKeys(UndoScratchSpace scratch) throws IOException {
+        DiskSort<Change> ofData = historyOf(Optional.of(data), scratch);
+        DiskSort<Change> ofOther = historyOf(other(), scratch);
+        DiskSort<Move> moves = new DiskSort<>(Move::read, scratch);
+        while (ofData.nextKey().isPresent() || ofOther.nextKey().isPresent()) {
+            EtcdKey key = Stream.concat(ofData.nextKey().stream(), ofOther.nextKey().stream())
+                    .min(EtcdKey::compareTo)
+                    .orElseThrow();
+            List<EtcdKey> positions = new ArrayList<>();
+            Optional<Change> then = take(key, ofData, positions::add);
+            Optional<Change> now = from.equals(Optional.of(data)) ? then : take(key, ofOther, position -> {});
+            count(then, now);
+            if ((hasLease(then) || hasLease(now)) && !isSame(then, now)) {
+                for (EtcdKey position : positions) {
+                    moves.add(new Move(position, Move.NOWHERE));
+                }
+                if (now.isPresent()) {
+                    moves.add(new Move(
+                            freePositionIn(now.get().revision()), now.get().position()));
+                }
+            }
+        }
+        return moves;
+    }
+
+    /** Takes the history of a key, and returns its last write, or empty if the key does not exist in the end. */
+    private static Optional<Change> take(EtcdKey key, DiskSort<Change> history, Consumer<EtcdKey> positions)
+            throws IOException {
+        Optional<Change> last = Optional.empty();
+        while (history.nextKey().equals(Optional.of(key))) {
+            last = Optional.of(history.take());
+            positions.accept(last.get().position());
+        }
+        return last.filter(Change::isWrite);
+    }
+
+    private void count(Optional<Change> then, Optional<Change> now) {
+        if (hasLease(now)) {
+            kept.add(now.orElseThrow().key());
+            int lease = Arrays.binarySearch(leases, now.orElseThrow().lease());
+            if (lease >= 0) {
+                leasesWithKeys.set(lease);
+            }
+        } else if (hasLease(then)) {
+            ended.add(then.orElseThrow().key());
+        }
+    }
+
+    private static boolean hasLease(Optional<Change> key) {
+        return key.filter(it -> it.lease() != 0).isPresent();
+    }
+
+    private static boolean isSame(Optional<Change> then, Optional<Change> now) {
+        return then.isPresent()
+                && now.isPresent()
+                && then.get().revision() == now.get().revision()
+                && then.get().checksum() == now.get().checksum();
+    }
+
+    private EtcdKey freePositionIn(long revision) {
+        return EtcdKey.of(ByteBuffer.allocate(POSITION_BYTES)
+                .putLong(revision)
+                .put((byte) '_')
+                .putLong(++lastNumber)
+                .array());
+    }
+
+    private Optional<DatabaseEditor.Edit> nextEdit(DiskSort<Move> moves) throws IOException {
+        if (moves.nextKey().isEmpty()) {
+            return Optional.empty();
+        }
+        Move move = moves.take();
+        return Optional.of(new DatabaseEditor.Edit(
+                bytesOf(move.key()),
+                move.from().equals(Move.NOWHERE)
+                        ? Optional.empty()
+                        : Optional.of(from.orElseThrow()
+                                .find(DatabaseFile.KEYS, bytesOf(move.from()))
+                                .orElseThrow(() -> new IOException("the keys of the database are not in order")))));
+    }
+
+    private static int bitOf(EtcdKey key) {
+        return key.hashCode() & (FILTER_BITS - 1);
+    }
+
+    private static long leaseIn(ByteBuffer stored) throws IOException {
+        return ProtobufReader.numberIn(stored, EtcdFieldNumbers.KEY_VALUE_LEASE);
+    }
+
+    /** The entry with which etcd's tool raises the revision has no key. */
+    private static EtcdKey keyIn(ByteBuffer stored) throws IOException {
+        for (ProtobufReader change = ProtobufReader.of(stored); change.next(); ) {
+            if (change.field() == EtcdFieldNumbers.KEY_VALUE_KEY) {
+                return EtcdKey.of(change.bytes().toArrayUnsafe());
+            }
+        }
+        return new EtcdKey("");
+    }
+
+    static EtcdKey keyOf(ByteBuffer bytes) {
+        return new EtcdKey(StandardCharsets.ISO_8859_1.decode(bytes.duplicate()).toString());
+    }
+
+    private static ByteBuffer bytesOf(EtcdKey key) {
+        return ByteBuffer.wrap(key.toBytes());
+    }
+
+    private static EtcdKey readKey(DataInputStream in) throws IOException {
+        return EtcdKey.of(in.readNBytes(in.readInt()));
+    }
+
+    private static byte[] write(EtcdKey first, EtcdKey second, long... numbers) {
+        ByteBuffer bytes = ByteBuffer.allocate(
+                2 * Integer.BYTES + first.bytes().length() + second.bytes().length() + numbers.length * Long.BYTES);
+        for (EtcdKey key : List.of(first, second)) {
+            bytes.putInt(key.bytes().length()).put(key.toBytes());
+        }
+        Arrays.stream(numbers).forEach(bytes::putLong);
+        return bytes.array();
+    }
+}

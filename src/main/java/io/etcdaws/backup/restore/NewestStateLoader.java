@@ -1,0 +1,174 @@
+package io.etcdaws.backup.restore;
+
+import io.etcdaws.backup.replay.AuthenticationEnabler;
+import io.etcdaws.backup.restore.DataDirectoryPreparer.Database;
+import io.etcdaws.backup.restore.NewestStateTransfer.State;
+import io.etcdaws.backup.rules.restore.DataLoss;
+import io.etcdaws.backup.rules.restore.InventoryEntry;
+import io.etcdaws.backup.rules.restore.LeasesAndUsers;
+import io.etcdaws.backup.rules.restore.NewestStateRules;
+import io.etcdaws.backup.rules.restore.NodeLogin;
+import io.etcdaws.backup.rules.restore.PointInTime;
+import io.etcdaws.backup.rules.restore.ReplayHashCheck;
+import io.etcdaws.backup.rules.restore.RestoreCandidate;
+import io.etcdaws.backup.rules.restore.RestoreIntent;
+import io.etcdaws.backup.rules.restore.RestoreInventory;
+import io.etcdaws.backup.rules.restore.RestoreRequest;
+import io.etcdaws.backup.snapshot.RestoreDrill;
+import io.etcdaws.model.advice.Problem;
+import io.etcdaws.platform.CommandFailedException;
+import io.etcdaws.platform.datadir.DamagedSnapshotException;
+import io.etcdaws.platform.datadir.DatabaseFile;
+import io.etcdaws.platform.files.FileErrors;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Fetches the newest state of the cluster for a plan, and gives its leases and users to the data. {@link NewestStateRules} decides. */
+final class NewestStateLoader {
+    /** Holds the database to restore, whose findings include the lines about its leases and users. */
+    record Result(Database database, LeasesAndUsers kept) {}
+
+    private final DataDirectoryPreparer preparer;
+    private final RestoreRequest request;
+    private final NewestStateTransfer transfer;
+    private final Database database;
+    private final State data;
+    private final NewestStateRules rules;
+    private final List<DataLoss> losses = new ArrayList<>();
+    /** Why a later state is not used, as the rest of a sentence that begins with "etcd-aws". */
+    private Optional<String> unread = Optional.empty();
+
+    NewestStateLoader(DataDirectoryPreparer preparer, RestoreRequest request, RestoreSource source, Database database) {
+        this.preparer = preparer;
+        this.request = request;
+        this.transfer = new NewestStateTransfer(request, preparer.workspace());
+        this.database = database;
+        this.data = new State(database.data(), database.file(), source.changes().isPresent());
+        this.rules = new NewestStateRules(database.data());
+    }
+
+    /** Looks in the group, or else in the backup that the data is from. Both may be the same. */
+    Result apply(RestoreSourceLoader group, RestoreSourceLoader origin) throws IOException, CommandFailedException {
+        RestoreInventory inventory = group.choice().inventory();
+        boolean isLatest = group.choice().intent() instanceof RestoreIntent.Latest;
+        Optional<PointInTime> inGroup = isLatest ? Optional.empty() : endIn(inventory);
+        Optional<LeasesAndUsers> found = inGroup.isPresent() ? transferFrom(group, inGroup.get()) : Optional.empty();
+        if (inGroup.isEmpty() && origin.choice().intent() instanceof RestoreIntent.AtMoment) {
+            found = transferFrom(origin, endIn(origin.choice().inventory()).orElseThrow());
+        }
+        LeasesAndUsers kept = found.isPresent() ? found.get() : transfer.apply(data, data);
+        kept = kept.readAgainAtStop(kept.newest()
+                .filter(it -> NewestStateRules.goesOnHere(it, inventory, request))
+                .isPresent());
+
+        RestoreSummary.Builder findings = database.findings();
+        kept.lines(data.data(), isLatest).forEach(findings::say);
+        if (unread.isPresent()) {
+            losses.add(NewestStateRules.unread(unread.get(), kept));
+        }
+        NewestStateRules.lateChanges(kept, inventory).ifPresent(losses::add);
+        RestoreSourceLoader.requireConsent(losses, data.data(), group.choice());
+        losses.forEach(findings::add);
+
+        boolean hasGroupsNewestUsers = isLatest
+                || (inGroup.filter(PointInTime::isLatest).isPresent() && unread.isEmpty() && !request.oldUsers());
+        Optional<NodeLogin> login = preparer.ports()
+                .peers()
+                .login()
+                .filter(it -> NewestStateRules.turnsAuthenticationOn(it, hasGroupsNewestUsers));
+        return kept.users().requiresLogin() || login.isEmpty()
+                ? new Result(database, kept)
+                : new Result(requiringLogin(login.get()), kept.requiringLogin());
+    }
+
+    private Optional<PointInTime> endIn(RestoreInventory inventory) throws IOException {
+        return rules.endIn(inventory, membersOfFile(), preparer.tool().raisesRevisions());
+    }
+
+    private List<RestoreCandidate.KnownMember> membersOfFile() throws IOException {
+        try (DatabaseFile file = new DatabaseFile(data.file())) {
+            return file.members().stream()
+                    .filter(it -> !it.peerUrls().isEmpty())
+                    .map(RestoreCandidate.KnownMember::of)
+                    .toList();
+        } catch (DamagedSnapshotException e) {
+            return List.of(); // No member of this group has such a peer URL.
+        }
+    }
+
+    /** Returns empty if no later state can be used. It tries the next one after a failure, unless the store has failed to deliver a snapshot. */
+    private Optional<LeasesAndUsers> transferFrom(RestoreSourceLoader places, PointInTime end) throws IOException {
+        try (RestoreWorkspace workspace = preparer.workspace().beside("newest")) {
+            RestoreInventory inventory = places.choice().inventory();
+            RestoreSourceLoader loader = places.forEnd(end, workspace);
+            DataDirectoryPreparer fetcher = preparer.in(workspace);
+            for (Optional<RestoreCandidate> next = loader.newestState();
+                    next.filter(it -> rules.mayBeLater(it, inventory)).isPresent();
+                    next = loader.newestState()) {
+                RestoreCandidate state = next.orElseThrow();
+                try {
+                    return Optional.of(transferFrom(state, loader, fetcher));
+                } catch (IOException | CommandFailedException e) {
+                    boolean isDistrusted = state.isStored()
+                            && (e instanceof DamagedSnapshotException || e instanceof RestoreDrill.WrongData);
+                    Problem why = Problem.of(FileErrors.describe(e));
+                    loader.add(List.of(new InventoryEntry.Flaw(
+                            e instanceof DamagedSnapshotException ? state.baseName() : state.name(),
+                            isDistrusted ? InventoryEntry.Flaw.Kind.DAMAGED : InventoryEntry.Flaw.Kind.FAILED,
+                            why)));
+                    if (!isDistrusted) {
+                        unread = unread.or(() -> Optional.of("cannot read " + state + ": " + why.text()));
+                        if (state.isStored() && state.kind() != RestoreCandidate.Kind.CHANGES) {
+                            break;
+                        }
+                    }
+                }
+            }
+            unread = unread.or(loader::whyChangesAreUnread);
+            return Optional.empty();
+        }
+    }
+
+    private LeasesAndUsers transferFrom(
+            RestoreCandidate state, RestoreSourceLoader loader, DataDirectoryPreparer fetcher)
+            throws IOException, CommandFailedException {
+        RestoreSource source = loader.sourceOf(state);
+        Database fetched = fetcher.database(source, PointInTime.LATEST);
+        if (fetched.proof() == ReplayHashCheck.OTHER_KEYS) {
+            throw new RestoreDrill.WrongData("after the replay, the keys differ from the recorded hash");
+        }
+        LeasesAndUsers kept = transfer.apply(
+                data, new State(fetched.data(), fetched.file(), source.changes().isPresent()));
+        if (state.kind() == RestoreCandidate.Kind.RUNNING_MEMBER) {
+            // One member is as good as another.
+            unread = Optional.empty();
+        } else if (state.isStored()) {
+            unread = unread.or(loader::whyChangesAreUnread);
+            if (!request.oldUsers()) {
+                losses.addAll(loader.laterUsersThan(state));
+            }
+        }
+        return kept;
+    }
+
+    private Database requiringLogin(NodeLogin login) throws IOException {
+        Path directory = preparer.workspace().file("authentication");
+        Path file = preparer.ports()
+                .operator()
+                .progress("Turning authentication on")
+                .during(() -> new AuthenticationEnabler(
+                                preparer.ports().machine().replay(preparer.tool()), login)
+                        .apply(database.file(), directory));
+        database.findings()
+                .say(
+                        "This node demands authentication, so the restore turns it on. "
+                                + (login.restrictsClients()
+                                        ? "The users root and client are created anew"
+                                        : "The user " + login
+                                                + " is created anew. Create the missing users of your applications afterwards"));
+        return new Database(database.data(), file, database.proof(), database.findings());
+    }
+}
