@@ -1,0 +1,58 @@
+package io.etcdaws.it.recovery;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.etcdaws.it.KeyClient;
+import io.etcdaws.it.LabGroup;
+import io.etcdaws.it.LabNode;
+import io.etcdaws.it.Processes;
+import io.etcdaws.it.ProgramLogs;
+import io.etcdaws.it.RecordingTest;
+import java.nio.file.Path;
+import java.util.List;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** A cluster is lost after its volume was rolled back. */
+@Tag("recovery")
+class NewHistoryRecoveryIT extends RecoveringTest {
+    @Test
+    void theRecoveryRestoresTheNewHistory() {
+        RecoveringGroup group = recovering(groupOf(1), node -> {});
+        group.live().withoutInvariants();
+        LabNode node = group.node(0);
+        Path volume = directory.resolve("volume");
+        whileEtcdIsStopped(node, "cp -a --sparse=always " + node.dataDirectory() + " " + volume);
+        for (int write = 0; write < 100; write++) {
+            new KeyClient(node).write("abandoned", "value");
+        }
+        group.writeAndAwaitSign();
+        group.forgetWrites();
+
+        whileEtcdIsStopped(
+                node, "rm -rf %s %s.entry && mv %s %1$s".formatted(node.dataDirectory(), node.peersFile(), volume));
+        Awaitility.await("the new history")
+                .until(() -> ProgramLogs.messages(node)
+                        .dropWhile(it -> !it.contains("it has lost writes"))
+                        .anyMatch(it -> it.contains(RecordingTest.RECORDING)));
+        group.writeAndAwaitSign();
+        group.writeAndAwaitSign();
+        group.live().terminate(node);
+
+        LabNode next = group.live().join();
+        group.assertRecoveredFrom("backup", next);
+        assertEquals("", next.etcdctl("get", "abandoned").succeeded());
+    }
+
+    private static void whileEtcdIsStopped(LabNode node, String command) {
+        node.machine().periodic().disable();
+        node.machine().periodic().kill();
+        node.machine().etcd().disable();
+        node.killEtcd();
+        Processes.run(command);
+        node.machine().etcd().enable();
+        node.machine().periodic().enable();
+        LabGroup.awaitHealthy(List.of(node));
+    }
+}
