@@ -17,9 +17,9 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 
 /** The plan of {@code pause} and {@code resume}. */
-record PausePlan(OperatorPause pause, Observation seen) {
+public record PausePlan(OperatorPause pause, Observation seen) {
 
-    static PausePlan of(Duration length, String reason, CommandSession session) throws CommandFailedException {
+    public static PausePlan of(Duration length, String reason, CommandSession session) throws CommandFailedException {
         ClusterAccess.of(session).expect(Condition.Kind.PAUSED);
         Observation seen = ClusterAccess.of(session).observe();
         String user = session.environment()
@@ -31,7 +31,7 @@ record PausePlan(OperatorPause pause, Observation seen) {
         return new PausePlan(new OperatorPause(now, now.plusSeconds(length.toSeconds()), by, reason, List.of()), seen);
     }
 
-    void setTag(String key, String value, CommandSession session) throws CommandFailedException {
+    public void setTag(String key, String value, CommandSession session) throws CommandFailedException {
         try {
             ClusterAccess.of(session)
                     .callAws(aws -> aws.setTag(seen.self(), seen.group().name(), key, value));

@@ -4,12 +4,8 @@ import io.etcdaws.backup.ports.BackupAccess;
 import io.etcdaws.backup.ports.RestorePorts;
 import io.etcdaws.backup.restore.RestoreExecutor;
 import io.etcdaws.backup.restore.RestorePlan;
-import io.etcdaws.backup.rules.recovery.AutomaticRecoveryRules;
 import io.etcdaws.backup.rules.restore.RestoreCommandLine;
 import io.etcdaws.membership.ClusterAccess;
-import io.etcdaws.model.Observation;
-import io.etcdaws.model.advice.EtcdAwsCommand;
-import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.check.Condition;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.platform.CommandFailedException;
@@ -93,6 +89,14 @@ public final class RestoreCommand implements MutatingCommand<RestoreCommand.Plan
     }
 
     @Override
+    public CommandReport run(CommandSession session) throws Exception {
+        if (!session.invocation().has(CommonOptions.DRY_RUN)) {
+            RecoveryHold.take(session);
+        }
+        return MutatingCommand.super.run(session);
+    }
+
+    @Override
     public Plan plan(CommandSession session)
             throws CommandFailedException, IOException, CredentialsException, UsageException {
         ParsedCommandLine parsedCommandLine = session.invocation();
@@ -115,26 +119,7 @@ public final class RestoreCommand implements MutatingCommand<RestoreCommand.Plan
         RestoreExecutor restore =
                 new RestoreExecutor(RestorePorts.of(session), EtcdSnapshotTool.find(), target, invocation);
         session.atEnd(restore);
-        RestorePlan steps = restore.plan();
-        warnOfRecovery(session);
-        return new Plan(restore, steps);
-    }
-
-    /** Warns that the automatic recovery may begin while the operator reads the plan. No node can see this restore before it has tagged the group. */
-    private static void warnOfRecovery(CommandSession session) {
-        Optional<Observation> seen = ClusterAccess.of(session).lastSeen();
-        if (seen.isEmpty()
-                || session.settings().backup().recoverAfter().isEmpty()
-                || session.invocation().has(YES)) {
-            return;
-        }
-        if (AutomaticRecoveryRules.isDown(seen.get()) && seen.get().pause().isEmpty()) {
-            session.terminal()
-                    .errors()
-                    .println(Fix.of(
-                            "The automatic recovery may begin while you read this plan. To prevent that, pause the group",
-                            EtcdAwsCommand.PAUSE));
-        }
+        return new Plan(restore, restore.plan());
     }
 
     /** A restore tags the group with another cluster than the one that serves, and then stops that one. */

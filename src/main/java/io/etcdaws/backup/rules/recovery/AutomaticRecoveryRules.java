@@ -53,6 +53,9 @@ public record AutomaticRecoveryRules(
     /** Each node begins this much later than the one before it. The turns only save work, because only one of two restores can finish. */
     private static final Duration BETWEEN_TURNS = Duration.ofSeconds(15);
 
+    /** The reason of the pause with which an operator's restore holds the recovery back. */
+    public static final String PAUSE_OF_RESTORE = "a restore by hand";
+
     private static final Fix BY_HAND =
             Fix.of("to decide yourself, read the plan of a restore", EtcdAwsCommand.RESTORE_LATEST);
 
@@ -61,6 +64,11 @@ public record AutomaticRecoveryRules(
                 && seen.tag()
                         .filter(tag -> !tag.forming() || tag.restore().isPresent())
                         .isPresent();
+    }
+
+    /** Returns whether an operator's restore must pause the group. It takes over the pause of an interrupted restore, and leaves any other alone. */
+    public static boolean mustBeHeldBack(Observation seen) {
+        return seen.pause().map(it -> it.reason().equals(PAUSE_OF_RESTORE)).orElseGet(() -> isDown(seen));
     }
 
     /** Returns whether the group's tag names an automatic restore on this node, which needs no second countdown. */
