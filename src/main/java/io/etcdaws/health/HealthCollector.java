@@ -13,6 +13,7 @@ import io.etcdaws.membership.LocalEtcdEvidenceReader;
 import io.etcdaws.membership.StoppedEtcdExaminer;
 import io.etcdaws.membership.compare.MemberHashComparer;
 import io.etcdaws.membership.rules.FormClusterRules;
+import io.etcdaws.membership.rules.comparison.MemberDataComparison;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.Observation;
@@ -20,6 +21,7 @@ import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeerState.Serving;
 import io.etcdaws.model.aws.LifecycleTransition;
 import io.etcdaws.model.etcd.HostAddress;
+import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.platform.aws.AwsCallException;
 import io.etcdaws.platform.aws.AwsCallListener;
@@ -32,6 +34,7 @@ import io.etcdaws.platform.etcd.client.MemberMetrics;
 import io.etcdaws.platform.etcd.credentials.CredentialFiles;
 import io.etcdaws.platform.etcd.credentials.Credentials;
 import io.etcdaws.platform.etcd.credentials.CredentialsException;
+import io.etcdaws.platform.files.FileErrors;
 import io.etcdaws.platform.os.Threads;
 import java.io.IOException;
 import java.net.URI;
@@ -198,7 +201,9 @@ public record HealthCollector(
             return input.with(Threads.within(
                     "compare", limit, "the comparison took too long", () -> comparer.beforeVote(input.seen(), view)));
         } catch (IOException e) {
-            return input;
+            Map<Member, String> unread = new HashMap<>();
+            view.voters().forEach(voter -> unread.put(voter, FileErrors.describe(e)));
+            return input.with(new MemberDataComparison(view.voters(), List.of(), unread));
         }
     }
 

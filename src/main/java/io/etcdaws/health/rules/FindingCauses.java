@@ -53,6 +53,7 @@ final class FindingCauses {
             // No node joins while a member is down, or has yet to get its vote.
             new Row(OF_MEMBERS, Set.of(Kind.NOT_JOINED)),
             new Row(Set.of(Kind.NOT_STARTED, Kind.DATA_UNSEEN), Set.of(Kind.NOT_JOINED)),
+            new Row(Set.of(Kind.BAD_DATA, Kind.WRONG_DATA), Set.of(Kind.NOT_STARTED)),
             new Row(Set.of(Kind.ETCD_EXITS), NOT_RUNNING, Finding::hasSubjectOf),
             new Row(Set.of(Kind.HARMFUL_SETTING), Set.of(Kind.NOT_STARTED, Kind.NOT_JOINED), Finding::hasSubjectOf),
             new Row(Set.of(Kind.RULE_REFUSES), Set.of(Kind.HARMFUL_SETTING), Finding::hasFixOf),

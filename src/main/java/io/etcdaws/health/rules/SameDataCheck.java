@@ -42,9 +42,12 @@ public final class SameDataCheck {
                         && (view.voters().stream()
                                         .allMatch(it -> view.databaseOf(it).inUse() <= SMALL_BYTES)
                                 || !input.facts().stored().differing().isEmpty()
-                                || (view.voters().stream().allMatch(view::healthy)
-                                        && !UnfinishedChangeChecks.changes(input.seen(), input.policy())
-                                                .isEmpty())));
+                                || mayHoldChangeBack(view, input)));
+    }
+
+    private static boolean mayHoldChangeBack(ClusterView view, HealthCheckInput input) {
+        return view.voters().stream().allMatch(view::healthy)
+                && !UnfinishedChangeChecks.changes(input.seen(), input.policy()).isEmpty();
     }
 
     /** Periodic mode knows more about a difference than one comparison, but {@code doctor} must show the present. */
@@ -71,12 +74,16 @@ public final class SameDataCheck {
                             "the node of " + it + " has noted that its data differs from that of the majority",
                             Fix.of("compare the members. Run on a member", EtcdAwsCommand.DOCTOR)
                                     .at(Fix.Machine.ONE)));
-            comparison.filter(any -> input.doctor().isPresent()).ifPresent(it -> requireAll(it, view.get(), found));
+            comparison
+                    .filter(any ->
+                            input.doctor().isPresent() || (agreeing.isEmpty() && mayHoldChangeBack(view.get(), input)))
+                    .ifPresent(it -> requireAll(it, view.get(), input, found));
         }
     }
 
-    /** Other checks report the voters that do not serve. */
-    private static void requireAll(MemberDataComparison comparison, ClusterView view, FindingCollector found) {
+    /** Other checks report the voters that do not serve. To {@code status}, a voter without a hash is a node that may hold a change back. */
+    private static void requireAll(
+            MemberDataComparison comparison, ClusterView view, HealthCheckInput input, FindingCollector found) {
         List<Member> agreeing = comparison.majority();
         if (!agreeing.isEmpty()
                 && view.voters().stream()
@@ -87,7 +94,7 @@ public final class SameDataCheck {
                     agreeing.size() + " of " + view.voters().size() + " voters were compared, and agree at "
                             + comparison.readings().get(0).point());
         } else {
-            found.on(HealthCheckName.SAME_DATA)
+            found.on(input.doctor().isPresent() ? HealthCheckName.SAME_DATA : HealthCheckName.NODES)
                     .add(
                             Kind.CHECK_FAILED,
                             "not all voters could be compared: " + String.join("; ", comparison.evidence()),

@@ -48,10 +48,13 @@ class AdviceIT extends RecordingTest {
         group.node(1).terminate();
         group.node(2).terminate();
         group.cloud().setDesired(1);
-        String advice = "(" + node.id() + "):\n  " + RESTORE;
-        for (String status : List.of(awaitStatus(node, advice), awaitStatus(laptop, advice, "--group", group.name()))) {
+        String where = "(" + node.id() + ")";
+        for (String status : List.of(
+                awaitStatus(node, where + ":\n  " + RESTORE),
+                awaitStatus(
+                        laptop, where + ". Run on an instance of the group:\n  " + RESTORE, "--group", group.name()))) {
             assertTrue(status.startsWith("No quorum: etcd needs 2 of its 3 voters\nCause: cluster "), status);
-            assertSays(status, "):\n  " + RESTORE + "\nThe others then join it");
+            assertSays(status, RESTORE + "\nThe others then join it");
             assertLacks(status, "Ask another node", "start etcd", "open port");
         }
         node.killEtcd();

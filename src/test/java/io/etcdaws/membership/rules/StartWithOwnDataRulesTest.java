@@ -71,7 +71,11 @@ class StartWithOwnDataRulesTest {
     void aRebootedNodeOfATaggedGroupGetsAFileThatCannotFormACluster(String others, String data, String hasFile) {
         Scene scene = Scene.of("a").tag("c1").data(data).set("peers-file", hasFile);
         scene.nodes("a not-serving", "b " + others, "c " + others);
-        assertDecides("start-with-own-data", "write existing", "etcd can start", scene);
+        assertDecides(
+                "start-with-own-data",
+                "write existing",
+                data.equals("unknown") ? "cannot see" : "etcd can start",
+                scene);
         assertFile("a b c", scene);
     }
 
