@@ -372,6 +372,7 @@ public final class SnapshotRepository {
 
     Stream<SnapshotId> ids(List<String> names, Predicate<String> ending) {
         return names.stream()
+                .filter(name -> name.startsWith(prefix))
                 .map(name -> name.substring(prefix.length()).split("\\.", 2))
                 .filter(parts -> parts.length == 2 && ending.test("." + parts[1]))
                 .flatMap(parts -> SnapshotId.parse(parts[0]).stream())
