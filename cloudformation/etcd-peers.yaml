@@ -183,8 +183,8 @@ Parameters:
     Default: 'no'
     AllowedValues: ['no', 'yes']
     Description: >-
-      If `yes`, a cluster that has lost its quorum for good restores itself. The last seconds of writes may be lost, and old
-      locks return. To cover failed hardware, add ETCD_AWS_RECOVERY_MAX_LOSS=30m to Settings, which risks 30 minutes of writes.
+      If `yes`, a cluster that has lost its quorum for good restores itself. The last seconds of writes may be lost.
+      To cover failed hardware, add ETCD_AWS_RECOVERY_MAX_LOSS=30m to Settings, which risks 30 minutes of writes.
       A change replaces the instances one by one. See docs/recovery.md.
   BundleUrl:
     Type: String
