@@ -7,6 +7,7 @@ import io.etcdaws.model.aws.ScalingProcess;
 import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.PeerUrl;
+import io.etcdaws.model.etcd.StartNote;
 import io.etcdaws.simulation.aws.AwsModel;
 import io.etcdaws.simulation.aws.SimulatedInstance;
 import io.etcdaws.simulation.etcd.DataDisk;
@@ -263,6 +264,7 @@ final class Faults {
         if (withPeersFile) {
             machine.notedEntry = Map.of();
             machine.notedVolume = 0;
+            machine.hasLostFounding |= machine.startNotes.containsKey(StartNote.Kind.FOUNDED);
             machine.startNotes.clear();
             machine.hasLostNotes = true;
         }

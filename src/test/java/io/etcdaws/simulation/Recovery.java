@@ -386,6 +386,8 @@ public final class Recovery {
         List<InstanceId> founders = world.aws.announcedTo;
         long left = world.aws.group().expected().stream()
                 .filter(instance -> founders.contains(instance.id()))
+                .filter(instance ->
+                        world.machines().stream().noneMatch(it -> it.hasLostFounding && it.id.equals(instance.id())))
                 .count();
         return !founders.isEmpty() && left < ClusterView.quorumOf(founders.size());
     }

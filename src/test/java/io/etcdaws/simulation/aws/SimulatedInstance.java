@@ -78,6 +78,9 @@ public final class SimulatedInstance {
     /** Whether it has lost the directory of the peers file. */
     public boolean hasLostNotes;
 
+    /** Whether it had begun to form a cluster when it lost its notes. It may have voted, and must not begin again. */
+    public boolean hasLostFounding;
+
     /** Whether AWS has refused the tag that says that it begins to form a cluster. */
     public boolean isUnrecordedFounder;
 

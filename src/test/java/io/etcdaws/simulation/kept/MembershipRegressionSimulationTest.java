@@ -253,4 +253,24 @@ final class MembershipRegressionSimulationTest {
                 .at(6736, Kind.STRAY_ETCD, 2, 22)
                 .assertReaches("can no longer form", "converged");
     }
+
+    @Test
+    void aFounderThatHasLostItsRootVolumeDoesNotMakeAQuorumWithTheLastOne() {
+        KeptSchedule.of(
+                        -8581934118701818088L,
+                        3,
+                        Version.V3_5_OLD,
+                        120000,
+                        Option.HOOKS,
+                        Option.WEIGHTS,
+                        Option.SNAPSHOTS,
+                        Option.RECORDING,
+                        Option.RARE_SNAPSHOTS,
+                        Option.WAIT_IF_BACKUP_EXISTS)
+                .at(8850, Kind.TWIN, 2, 30)
+                .at(11568, Kind.LOSE_DISK, 0, 32)
+                .at(11767, Kind.DETACH, 1, 38)
+                .assertReaches(
+                        "i-00000001  notes the founded start", "LOSE_DISK i-00000001", "DETACH", "FOUNDERS_GONE");
+    }
 }

@@ -321,6 +321,7 @@ record DiskPort(Simulation world, Program program) implements PeersFile, LocalFi
     @Override
     public void noteFounding(InstanceId instance, ClusterId cluster) throws IOException {
         note(StartNote.Kind.FOUNDED, cluster, "");
+        program.machine.hasLostFounding = false;
         if (program.machine.fileUnwritable) {
             throw new IOException("No space left on device");
         }
