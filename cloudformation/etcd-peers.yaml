@@ -1041,7 +1041,10 @@ Resources:
               MoreUsers: !If [HasMetadataUsers, !Sub ',${MetadataUsers}', '']
               AgentOption: !If [HasAgent, --session-manager, '']
               MetricsOption: !If [HasAlarms, '--metrics', '']
-              SnapshotOption: !If [HasBucket, !Sub '--set ETCD_AWS_SNAPSHOT_LOCATION=s3://${SnapshotBucket}', '']
+              SnapshotOption: !If
+                - HasBucket
+                - !Sub '--set ETCD_AWS_BOOTSTRAP_WAIT_IF_BACKUP_EXISTS=true --set ETCD_AWS_SNAPSHOT_LOCATION=s3://${SnapshotBucket}'
+                - ''
               RestoreOption: !If [HasRestore, !Sub ' --set ''ETCD_AWS_BOOTSTRAP_RESTORE_FROM=${RestoreFrom}''', '']
               LossOption: !If [AcceptsLoss, ' --set ETCD_AWS_BOOTSTRAP_ACCEPT_DATA_LOSS=true', '']
               RecoveryOption: !If [Recovers, ' --set ETCD_AWS_RECOVERY_AUTOMATIC=on', '']

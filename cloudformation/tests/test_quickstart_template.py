@@ -73,6 +73,7 @@ class QuickstartTemplateTest(unittest.TestCase):
             members = self.members(DeletionProtection=given)
             self.assertEqual(protection, members.resources["Group"]["Properties"].get("DeletionProtection"))
             self.assertEqual(self.members().user_data(), members.user_data())
+            self.assertIn(" --set ETCD_AWS_BOOTSTRAP_WAIT_IF_BACKUP_EXISTS=true ", members.user_data())
 
     def test_theShellPassesAnySettingsOnAsText(self) -> None:
         for text in ("ETCD_A=1 ETCD_B=2", """A='$(echo a)' B="`echo b` $HOME" ; exit 3 # ' * \\""", "'", "${AWS::Region}"):
