@@ -11,6 +11,7 @@ import re
 import runpy
 import unittest
 from collections.abc import Iterator
+from fnmatch import fnmatchcase
 from pathlib import Path
 from typing import Any
 
@@ -195,9 +196,16 @@ def script_changes(script: str) -> Iterator[str]:
 
 
 def keeps_condition(before: dict[str, Any], after: dict[str, Any]) -> bool:
-    """Whether a statement still applies to all requests that it did. StringEquals matches any of its values, so it may get more."""
+    """Whether a statement still applies to all requests that it did. StringEquals may get more values, or become a StringLike that matches them."""
     old, new = ({(test, key): set(listed(values)) for test, keys in each.get("Condition", {}).items() for key, values in keys.items()} for each in (before, after))
-    return old.keys() == new.keys() and all(old[at] <= new[at] if at[0].endswith("StringEquals") else old[at] == new[at] for at in old)
+
+    def keeps(test: str, key: str, values: set[str]) -> bool:
+        if not test.endswith("StringEquals"):
+            return values == new.get((test, key))
+        patterns = new.get((test.replace("Equals", "Like"), key), set())
+        return all(value in new.get((test, key), ()) or any(fnmatchcase(value, pattern) for pattern in patterns) for value in values)
+
+    return len(old) == len(new) and all(keeps(*at, values) for at, values in old.items())
 
 
 def policy_changes(call: str, old: list[dict[str, Any]], new: list[dict[str, Any]]) -> Iterator[str]:
