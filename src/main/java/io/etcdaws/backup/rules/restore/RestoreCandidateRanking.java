@@ -274,10 +274,12 @@ public final class RestoreCandidateRanking {
     }
 
     /**
-     * Returns whether this is a node's data without any write: of a member that has not received its cluster's data yet, or of a cluster that a new
-     * node has started in a group without a tag. Its files are recent, but it has replaced nothing.
+     * Returns whether this is a node's data of a cluster that never got a write. In a group without a tag, a new node can start such a cluster. Its
+     * files are recent, but it has replaced nothing.
      */
     private boolean isUnused(RestoreCandidate data) {
-        return !data.isStored() && data.version().revision() <= 1;
+        return !data.isStored()
+                && !data.version().isKnownTo(inventory.tag())
+                && data.version().revision() <= 1;
     }
 }
