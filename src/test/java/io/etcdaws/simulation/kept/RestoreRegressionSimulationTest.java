@@ -458,4 +458,28 @@ final class RestoreRegressionSimulationTest {
                         "i-00000002  its etcd serves",
                         "serves the restored data");
     }
+
+    @Test
+    void theEmptyDatabaseOfAJoiningMemberIsNotTheLatestData() {
+        KeptSchedule.of(
+                        -6175242659459004142L,
+                        2,
+                        Version.V3_5,
+                        201185,
+                        Option.JOIN_AS_VOTER,
+                        Option.ADDRESSES_REUSED,
+                        Option.WEIGHTS,
+                        Option.SNAPSHOTS,
+                        Option.RECORDING,
+                        Option.RECOVERY)
+                .at(79704, Kind.CRASH, 1, 33)
+                .at(108704, Kind.STOP_MAJORITY, 1, 26)
+                .at(115457, Kind.RESTORE, 0, 30)
+                .at(151185, Kind.LOSE_MAJORITY, 1, 25)
+                .assertReaches(
+                        "The restored data is in place",
+                        "LOSE_MAJORITY",
+                        "restore, put in place gives revision 24",
+                        "serves the restored data");
+    }
 }

@@ -274,12 +274,13 @@ public final class RestoreCandidateRanking {
     }
 
     /**
-     * Returns whether this is a node's data of a cluster that never got a write. In a group without a tag, a new node can start such a cluster. Its
-     * files are recent, but it has replaced nothing.
+     * Returns whether this is a node's data without any write, and nothing proves that the group's cluster is empty. Only a member that has served is
+     * such proof: one that joins has an empty database until it receives the cluster's. And in a group without a tag, a new node can start a cluster
+     * that has replaced nothing.
      */
     private boolean isUnused(RestoreCandidate data) {
-        return !data.isStored()
-                && !data.version().isKnownTo(inventory.tag())
-                && data.version().revision() <= 1;
+        boolean provesEmptyCluster =
+                data.kind() == Kind.RUNNING_MEMBER && data.version().isKnownTo(inventory.tag());
+        return !data.isStored() && data.version().revision() <= 1 && !provesEmptyCluster;
     }
 }

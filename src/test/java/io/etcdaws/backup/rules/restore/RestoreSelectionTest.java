@@ -196,6 +196,25 @@ class RestoreSelectionTest {
     }
 
     @Test
+    void theEmptyDatabaseOfAMemberThatHasNotServedProvesNoEmptyCluster() {
+        RestoreCandidate snapshot = stored(Kind.SNAPSHOT, 0xc2, 10);
+        candidates.add(RestoreCandidate.ownDatabase("db", new DataStateVersion(Optional.of(CLUSTER), 1, T0)));
+        tag = "c1 replaces c2";
+
+        assertRefusesUntilTheLossIsAccepted(snapshot, "the group's tag names the later cluster c1");
+    }
+
+    @Test
+    void theSnapshotOfAnEmptyClusterIsNewerThanTheDataThatItHasReplaced() {
+        stored(Kind.SNAPSHOT, 0xc2, 10);
+        RestoreCandidate empty = snapshot(1);
+        candidates.add(RestoreCandidate.ownDatabase("db", new DataStateVersion(Optional.of(CLUSTER), 1, T0)));
+        tag = "c1 replaces c2";
+
+        assertRestores(empty);
+    }
+
+    @Test
     void replaceTakesTheNewestDataIfTheOtherNodesHang() {
         snapshot(10);
         RestoreCandidate own = withoutQuorum(1, 60);
