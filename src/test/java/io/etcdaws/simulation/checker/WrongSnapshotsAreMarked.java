@@ -46,6 +46,7 @@ public final class WrongSnapshotsAreMarked extends Invariant {
     /** The descriptions of the snapshots with wrong values. */
     private final Set<String> wrong = new TreeSet<>();
 
+    private final Map<String, Long> storedAt = new HashMap<>();
     private final Map<String, Long> exposedAt = new HashMap<>();
     private final Map<Values, Long> provenAt = new HashMap<>();
     private final Map<SimulatedEtcd, Long> inMinoritySince = new HashMap<>();
@@ -57,11 +58,15 @@ public final class WrongSnapshotsAreMarked extends Invariant {
 
     @Override
     public void stored(String file) {
-        byte[] data = world.store.files.get(file.replace(".json", ".db.gz"));
+        storedAt.put(file, world.time.now());
+        String dataFile = file.replace(".json", ".db.gz");
+        byte[] data = world.store.files.get(dataFile);
         if (file.endsWith(".json") && data != null && hasWrongValues(data)) {
             wrong.add(file);
             world.note("checker", "snapshot " + StoredDates.idOf(file) + " has wrong values");
-            if (world.steadiness.ofCluster() > SOON
+            // The members are asked between the two files, so the majority must have served all that time.
+            long asking = world.time.now() - storedAt.getOrDefault(dataFile, world.time.now());
+            if (world.steadiness.ofCluster() > Math.max(SOON, asking)
                     && world.steadiness.ofStore() > SOON
                     && hasRightMajority(file, any -> true)
                     && !excusesHiddenVoter(file)) {
