@@ -116,18 +116,10 @@ record RestoreFencer(
         } catch (IOException e) {
             String why = "cannot tell whether the old data of this node has later writes than the plan showed: "
                     + FileErrors.describe(e);
-            RestoreConsent consent = RestoreConsent.unattended(stateMachine.request());
-            if (!consent.giveUpUnreadData()) {
-                throw new CommandFailedException(
-                        ExitCode.PEERS_FILE,
-                        Problem.of(why)
-                                .and("The group waits for this restore")
-                                .then(Fix.of(ProblemText.of(Rerun.after("correct that, and ")))
-                                        .then(
-                                                "or finish the restore without that check",
-                                                consent.again()
-                                                        .acceptingLoss(true)
-                                                        .commandLine())));
+            Optional<Problem> refusal =
+                    RestoreConsent.unattended(stateMachine.request()).refuseUnreadWrites(why);
+            if (refusal.isPresent()) {
+                throw new CommandFailedException(ExitCode.PEERS_FILE, refusal.get());
             }
             ports().operator().warn("Going on, although etcd-aws " + why);
             return Optional.empty();

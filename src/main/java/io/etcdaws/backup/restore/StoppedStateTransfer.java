@@ -5,12 +5,10 @@ import io.etcdaws.backup.restore.NewestStateTransfer.State;
 import io.etcdaws.backup.rules.DataStateVersion;
 import io.etcdaws.backup.rules.restore.PointInTime;
 import io.etcdaws.backup.rules.restore.RestoreCandidate;
+import io.etcdaws.backup.rules.restore.RestoreConsent;
 import io.etcdaws.backup.rules.restore.RestoreRequest;
 import io.etcdaws.backup.rules.stages.RestoreRecord;
-import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
-import io.etcdaws.model.advice.ProblemText;
-import io.etcdaws.model.advice.ProblemText.Rerun;
 import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.datadir.DataDifferenceNote;
@@ -41,15 +39,9 @@ record StoppedStateTransfer(DataDirectoryPreparer preparer, DataDirectorySwap da
             return record;
         } catch (IOException e) {
             String why = "cannot read the leases and users with which etcd has stopped: " + FileErrors.describe(e);
-            if (!request.acceptsLoss()) {
-                throw new CommandFailedException(
-                        ExitCode.PEERS_FILE,
-                        Problem.of(why)
-                                .and("The group waits for this restore")
-                                .then(Fix.of(ProblemText.of(Rerun.after("correct that, and ")))
-                                        .then(
-                                                "or finish the restore with those that its plan has shown",
-                                                request.acceptingLoss(true).commandLine())));
+            Optional<Problem> refusal = RestoreConsent.unattended(request).refuseUnreadUsers(why);
+            if (refusal.isPresent()) {
+                throw new CommandFailedException(ExitCode.PEERS_FILE, refusal.get());
             }
             preparer.ports().operator().warn("Going on with the leases and users of the plan, because etcd-aws " + why);
             return record;

@@ -2,6 +2,10 @@ package io.etcdaws.backup.rules.restore;
 
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.Observation;
+import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.Problem;
+import io.etcdaws.model.advice.ProblemText;
+import io.etcdaws.model.advice.ProblemText.Rerun;
 import java.util.Optional;
 
 /**
@@ -59,9 +63,27 @@ public record RestoreConsent(RestoreRequest request, boolean asks, boolean goesB
         return request.replace();
     }
 
-    /** Returns whether a restore continues although the old data of this node cannot be read. */
-    public boolean giveUpUnreadData() {
-        return request.acceptsLoss() || wantOlderData();
+    /** Returns why a restore stops that cannot read whether this node's old data has later writes, or empty if it goes on. */
+    public Optional<Problem> refuseUnreadWrites(String why) {
+        return refuseUnread(
+                wantOlderData() ? DataLoss.Need.NOTHING : DataLoss.Need.ACCEPTED_LOSS, why, "without that check");
+    }
+
+    /** The same for the leases and users in that data. Going back does not give them up. */
+    public Optional<Problem> refuseUnreadUsers(String why) {
+        return refuseUnread(DataLoss.Need.ACCEPTED_LOSS, why, "with those that its plan has shown");
+    }
+
+    private Optional<Problem> refuseUnread(DataLoss.Need need, String why, String otherwise) {
+        if (accept(need)) {
+            return Optional.empty();
+        }
+        return Optional.of(Problem.of(why)
+                .and("The group waits for this restore")
+                .then(Fix.of(ProblemText.of(Rerun.after("correct that, and ")))
+                        .then(
+                                "or finish the restore " + otherwise,
+                                again().acceptingLoss(true).commandLine())));
     }
 
     /** Returns whether the command asks for other data than the group's latest. */
