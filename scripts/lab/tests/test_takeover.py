@@ -147,13 +147,13 @@ class TakeoverTest(unittest.TestCase):
             self.assertIn("gives it the configuration file /etc/etcd/etcd.conf.yaml", node.run("sh", "-c", setup))
             cluster.await_healthy()
 
-    def test_aUnitThatRunsOnceInFrontOfEtcdMustGoFirst(self) -> None:
+    def test_aUnitThatRunsOnceInFrontOfEtcdMustGoFirstAndComesBack(self) -> None:
         with ForeignCluster(INSTALLATIONS["debian"], 1) as cluster:
             (node,) = cluster.nodes
             node.write("#!/bin/sh\necho etcd-aws --once\n", "/usr/local/bin/peers", 0o755)
             node.write("[Service]\nType=oneshot\nExecStart=/usr/local/bin/peers\n", "/etc/systemd/system/peers.service")
-            dependency = "/etc/systemd/system/etcd.service.d/peers.conf"
-            node.write("[Unit]\nRequires=peers.service\nAfter=peers.service\n", dependency)
+            dependency, in_front = "/etc/systemd/system/etcd.service.d/peers.conf", "[Unit]\nRequires=peers.service\nAfter=peers.service\n"
+            node.write(in_front, dependency)
             node.run("sh", "-ec", "systemctl daemon-reload; systemctl restart etcd")
             cluster.await_service()
             self.assertIn("etcd.service waits for peers.service", cluster.take_over(node, code=1))
@@ -161,6 +161,14 @@ class TakeoverTest(unittest.TestCase):
             cluster.await_service()
             cluster.take_over(node)
             self.assertNotIn("peers.service", unit_property(node, "etcd", "Requires") + unit_property(node, "etcd", "After"))
+
+            taken_over = cluster.id()
+            node.run("sh", "-c", block("Go back", "systemctl"))
+            node.write(in_front, dependency)
+            node.run("sh", "-ec", "systemctl daemon-reload; systemctl restart etcd")
+            cluster.await_service()
+            self.assertIn("peers.service", unit_property(node, "etcd", "Requires"))
+            self.assertEqual(taken_over, cluster.id())
 
 
 class ByHandTest(unittest.TestCase):
