@@ -12,7 +12,6 @@ import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.health.rules.HealthChecks.Stored;
 import io.etcdaws.model.ClusterView;
-import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.ObservedCluster;
@@ -33,7 +32,6 @@ import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -141,15 +139,12 @@ public record BackupHealthReader(
     }
 
     private static Set<MemberId> findDiffering(Observation seen, SnapshotRepository snapshots) throws IOException {
-        Set<MemberId> differing = new HashSet<>();
-        for (ClusterView view : seen.clusters().view().stream().toList()) {
-            for (Member member : view.members()) {
-                if (new DataDifferenceMarkerFile(snapshots.group(), new DataDirectory.Identity(member.id(), view.id()))
-                        .exists()) {
-                    differing.add(member.id());
-                }
-            }
-        }
-        return differing;
+        ClusterView view = seen.clusters().view().orElse(null);
+        return view == null
+                ? Set.of()
+                : DataDifferenceMarkerFile.marked(
+                        snapshots.group(),
+                        view.id(),
+                        view.members().stream().map(Member::id).toList());
     }
 }

@@ -6,6 +6,8 @@ import io.etcdaws.model.time.MonotonicTime;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Holds what a node knows about its own member's data, from comparing it with the other voters. It says nothing about a later member of this node, so
@@ -70,6 +72,16 @@ public record OwnDataAgreement(
     /** Returns whether the member's data differs, with or without proof. No backup is taken from it then. */
     public boolean differs(Identity member) {
         return about(member) == Verdict.DIFFERS || isProvenToDiffer(member);
+    }
+
+    /** Returns the members whose data this node has seen contradicted, apart from its own if that {@link #differs}. */
+    public Set<Identity> doubted() {
+        return of.stream()
+                .flatMap(own -> Stream.concat(
+                                outvoted.stream(), Stream.of(own.member()).filter(any -> disputed))
+                        .map(member -> new Identity(member, own.cluster())))
+                .filter(it -> !differs(it))
+                .collect(Collectors.toSet());
     }
 
     public OwnDataAgreement inDispute(boolean undecided) {

@@ -1,24 +1,59 @@
 package io.etcdaws.backup.snapshot;
 
 import io.etcdaws.model.DataDirectory;
+import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.etcd.MemberId;
 import java.io.IOException;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
 
-/** The file in the store that tells a restore on another node that a member's data differs. */
-public record DataDifferenceMarkerFile(GroupBackupLocation group, DataDirectory.Identity of) {
+/** A file in the store that tells the other nodes that a member's data differs. Earlier versions do not look there. */
+public record DataDifferenceMarkerFile(GroupBackupLocation group, DataDirectory.Identity of, String top) {
+    private static final String VERDICTS = "@differs/";
+    private static final String DOUBTS = "@doubts/";
+
+    /** The verdict of the member's own node, which a restore obeys. */
+    public DataDifferenceMarkerFile(GroupBackupLocation group, DataDirectory.Identity of) {
+        this(group, of, VERDICTS);
+    }
+
+    /** What any node has found before that verdict, or without it. Only the diagnosis reads it. */
+    public static DataDifferenceMarkerFile ofDoubt(GroupBackupLocation group, DataDirectory.Identity of) {
+        return new DataDifferenceMarkerFile(group, of, DOUBTS);
+    }
+
+    /** Returns those of these members that have a file of either kind. */
+    public static Set<MemberId> marked(GroupBackupLocation group, ClusterId cluster, List<MemberId> members)
+            throws IOException {
+        Set<MemberId> marked = new HashSet<>();
+        for (String top : List.of(VERDICTS, DOUBTS)) {
+            String directory = directory(group, top, cluster);
+            List<String> names = group.store().list(directory);
+            members.stream()
+                    .filter(it -> names.contains(directory + it + ".txt"))
+                    .forEach(marked::add);
+        }
+        return marked;
+    }
+
     public boolean exists() throws IOException {
         return group.store().has(name());
     }
 
     public void write() throws IOException {
-        group.store().writeText(name(), "the data of member " + of.member() + " differs from that of the majority\n");
+        group.store().writeText(name(), "the data of member " + of.member() + " differs from that of other members\n");
     }
 
     public void delete() throws IOException {
         group.store().delete(name());
     }
 
-    /** Earlier versions do not look there. */
     private String name() {
-        return "@differs/" + group.directory() + of.cluster() + "/" + of.member() + ".txt";
+        return directory(group, top, of.cluster()) + of.member() + ".txt";
+    }
+
+    private static String directory(GroupBackupLocation group, String top, ClusterId cluster) {
+        return top + group.directory() + cluster + "/";
     }
 }

@@ -81,7 +81,7 @@ public final class HealthChecks {
      * @param loss the files that the bucket has lost; only searched for if the cluster has no snapshot
      * @param recording empty if no changes are recorded
      * @param bucket why it may keep no versions
-     * @param differing the members whose nodes have noted that their data differs
+     * @param differing the members of which a node has noted that their data differs
      * @param problem why all this is unknown
      */
     public record Stored(

@@ -33,7 +33,7 @@ public final class SameDataCheck {
     }
 
     /**
-     * Returns the cluster if {@code status} should compare it, because no node learns what the others have found. A large database needs a reason: a
+     * Returns the cluster if {@code status} should compare it, because this node may not have found what another one has. A large database needs a reason: a
      * node has noted a difference, or a change waits although all voters are healthy. Only members can expect to reach the peer ports.
      */
     public static Optional<ClusterView> worthComparing(HealthCheckInput input) {
@@ -71,7 +71,7 @@ public final class SameDataCheck {
                     .filter(it -> input.facts().stored().differing().contains(it.id()) && !agreeing.contains(it))
                     .forEach(it -> found.warn(
                             Kind.DATA_DIFFERS,
-                            "the node of " + it + " has noted that its data differs from that of the majority",
+                            "a node has noted that the data of " + it + " differs from that of other members",
                             Fix.of("compare the members. Run on a member", EtcdAwsCommand.DOCTOR)
                                     .at(Fix.Machine.ONE)));
             comparison

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.etcdaws.Samples;
 import io.etcdaws.backup.rules.ExtraSnapshotRequest;
 import io.etcdaws.backup.rules.jobs.BackupFacts;
+import io.etcdaws.backup.snapshot.DataDifferenceMarkerFile;
 import io.etcdaws.backup.snapshot.RestoreDrill;
 import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
@@ -17,6 +18,7 @@ import io.etcdaws.model.OwnDataAgreement;
 import io.etcdaws.model.OwnDataAgreement.Verdict;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.check.Condition;
+import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.model.etcd.SnapshotId;
 import io.etcdaws.model.time.MonotonicTime;
 import io.etcdaws.platform.etcd.EtcdException;
@@ -35,6 +37,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -675,6 +678,33 @@ class SnapshotJobsTest {
             round();
             assertEquals(2, suspect().size());
         });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"AGREES, true, false", "UNKNOWN, false, true", "AGREES, false, false"})
+    void notesEachDifferenceThatItKnowsUntilItIsOver(Verdict verdict, boolean isOtherOutvoted, boolean isDisputed)
+            throws IOException {
+        DataDirectory.Identity own = new DataDirectory.Identity(Samples.A.id(), Samples.CLUSTER);
+        List<MemberId> members = List.of(Samples.A.id(), Samples.B.id());
+        Set<MemberId> outvoted = isOtherOutvoted ? Set.of(Samples.B.id()) : Set.of();
+        agreement = new OwnDataAgreement(verdict, Optional.of(own), Optional.empty(), List.of(), outvoted, isDisputed);
+        round();
+
+        assertEquals(
+                isDisputed ? Set.of(own.member()) : outvoted,
+                DataDifferenceMarkerFile.marked(snapshots.group(), Samples.CLUSTER, members));
+        assertEquals(List.of(), store.list("@differs/"), "a restore must not take it for a verdict");
+
+        agreement = new OwnDataAgreement(Verdict.AGREES, Optional.of(own), Optional.empty(), List.of());
+        round();
+        assertEquals(Set.of(), DataDifferenceMarkerFile.marked(snapshots.group(), Samples.CLUSTER, members));
+
+        agreement = new OwnDataAgreement(
+                Verdict.DIFFERS, Optional.of(own), Optional.empty(), List.of(), Set.of(own.member()), false);
+        round();
+        assertEquals(
+                Set.of(own.member()), DataDifferenceMarkerFile.marked(snapshots.group(), Samples.CLUSTER, members));
+        assertEquals(List.of(), store.list("@doubts/"));
     }
 
     private String drill(SnapshotRepository in, Snapshot snapshot, Observation seen) throws IOException {
