@@ -104,9 +104,7 @@ public record NodeChecks(
             case NOT_SERVING -> seen.isSelf(instance.id()) ? Kind.NOT_STARTED : Kind.ETCD_STOPPED;
             case SILENT, REJECTED -> Kind.NO_ANSWER;
             case SERVING, FORMING, HOLDS_DATA ->
-                NodeFaultAdvice.of(instance, seen) == NodeFaultAdvice.TOO_FEW_OTHERS
-                        ? Kind.AWAITS_QUORUM
-                        : Kind.CUT_OFF;
+                NodeFaultAdvice.of(instance, seen).doesQuorumRun() ? Kind.CUT_OFF : Kind.AWAITS_QUORUM;
         };
     }
 

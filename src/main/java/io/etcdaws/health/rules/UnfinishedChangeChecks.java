@@ -6,6 +6,7 @@ import io.etcdaws.membership.rules.change.DeadMemberRemovalRules;
 import io.etcdaws.membership.rules.change.DeadMemberRemovalRules.Verdict;
 import io.etcdaws.membership.rules.change.LearnerRules;
 import io.etcdaws.membership.rules.change.PauseRules;
+import io.etcdaws.membership.rules.lifecycle.RootVolumeReplacementRules;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.MemberRecord;
@@ -81,7 +82,7 @@ public record UnfinishedChangeChecks(ClusterView view, Observation seen, NodeChe
     /** Explains why a member is still listed although it is down, and the group expects no instance for it. */
     private Problem leftOver(Member member) {
         String stays = member + " is down, and stays a member because ";
-        if (NodeFaultAdvice.of(member, view, seen) == NodeFaultAdvice.INSTANCE_UNDESCRIBED) {
+        if (NodeFaultAdvice.of(member, view, seen).isUndescribed()) {
             return new Problem(
                     stays + "EC2 does not answer for its instance",
                     toRemove(
@@ -127,7 +128,7 @@ public record UnfinishedChangeChecks(ClusterView view, Observation seen, NodeChe
 
     private void checkRootVolume(Member voter) {
         seen.instanceOf(voter)
-                .filter(any -> view.marginWhileAway(voter.id(), view::healthy) < 0
+                .filter(any -> RootVolumeReplacementRules.wouldCostQuorum(voter, view)
                         && seen.expectedWithout(view.voters()).isEmpty())
                 .flatMap(Instance::lifecycle)
                 .filter(it -> it.replacesRootVolume() && it.waitsAt(LifecycleTransition.TERMINATING))

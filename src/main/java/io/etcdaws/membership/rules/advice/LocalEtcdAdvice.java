@@ -61,22 +61,21 @@ public record LocalEtcdAdvice(Observation seen, LocalEtcdEvidence evidence) {
 
     /** Returns the step for this node's instance, whose etcd is not healthy. */
     public Fix fixFor(Instance self) {
-        return switch (NodeFaultAdvice.of(self, seen)) {
-            case CUT_OFF ->
-                repeatedError().isPresent()
-                        ? NodeFaultAdvice.FIX_FOR_QUOTED_ERROR
-                        : Fix.of(
-                                "if etcd has just started, or copies a large database, wait. Otherwise read its log",
-                                ExternalCommand.LOG_OF_ETCD);
-            case ETCD_STOPPED, NOT_JOINED ->
-                failsAgainAndAgain()
-                        ? Fix.of("etcd exits here. Correct the cause that its log shows", ExternalCommand.LOG_OF_ETCD)
-                        : Fix.of(
-                                        "no rule keeps etcd from starting on this node. If it was stopped, start it",
-                                        ExternalCommand.START_ETCD.here())
-                                .then("if it waits or exits, read the logs", ExternalCommand.BOTH_LOGS);
-            default -> NodeFaultAdvice.fixFor(self, seen);
-        };
+        NodeFaultAdvice fromOutside = NodeFaultAdvice.of(self, seen);
+        if (fromOutside.isCutOff()) {
+            String step = "if etcd has just started, or copies a large database, wait. Otherwise read its log";
+            return repeatedError().isPresent()
+                    ? NodeFaultAdvice.FIX_FOR_QUOTED_ERROR
+                    : Fix.of(step, ExternalCommand.LOG_OF_ETCD);
+        }
+        if (!fromOutside.isStopped() || IpFamilyMismatch.on(self, seen).isPresent()) {
+            return NodeFaultAdvice.fixFor(self, seen);
+        }
+        String start = "no rule keeps etcd from starting on this node. If it was stopped, start it";
+        return failsAgainAndAgain()
+                ? Fix.of("etcd exits here. Correct the cause that its log shows", ExternalCommand.LOG_OF_ETCD)
+                : Fix.of(start, ExternalCommand.START_ETCD.here())
+                        .then("if it waits or exits, read the logs", ExternalCommand.BOTH_LOGS);
     }
 
     /** Returns a problem if this node's member has run before and is down, and no rule can tell whether it still has its data. */

@@ -92,7 +92,8 @@ public record MissingQuorumAdvice(ClusterView view, Observation seen) {
      */
     private boolean areStopped(List<Member> members) {
         return !members.isEmpty()
-                && members.stream().allMatch(it -> NodeFaultAdvice.of(it, view, seen) == NodeFaultAdvice.ETCD_STOPPED);
+                && members.stream()
+                        .allMatch(it -> NodeFaultAdvice.of(it, view, seen).isStopped());
     }
 
     private boolean hasLostItsData(Member own) {
@@ -112,8 +113,9 @@ public record MissingQuorumAdvice(ClusterView view, Observation seen) {
         }
         Fix toReturn = NodeFaultAdvice.toBringBack(
                         missing,
-                        it -> NodeFaultAdvice.of(it, view, seen),
-                        it -> seen.sightingOf(it).flatMap(InstanceSighting::instance))
+                        (it, on) -> NodeFaultAdvice.of(it, view, seen).fixOn(on),
+                        it -> seen.sightingOf(it).flatMap(InstanceSighting::instance),
+                        Member::toString)
                 .then(NodeFaultAdvice.LAST_RESORT);
         if (areStopped(missing)) {
             return toReturn.then(toRestoreWithout(

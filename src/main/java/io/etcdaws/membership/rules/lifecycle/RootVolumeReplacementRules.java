@@ -44,8 +44,12 @@ public record RootVolumeReplacementRules(Member own, ClusterView view, Observati
                 && hooks.state().filter(LifecycleState::replacesRootVolume).isPresent();
     }
 
+    public static boolean wouldCostQuorum(Member rebooting, ClusterView view) {
+        return view.marginWhileAway(rebooting.id(), view::healthy) < 0;
+    }
+
     private Optional<Decision> waitForQuorum() {
-        if (view.marginWhileAway(own.id(), view::healthy) < 0) {
+        if (wouldCostQuorum(own, view)) {
             String fix =
                     "repair the other members, or grow the group to three instances. If etcd's data is on another volume and it"
                             + " may be unavailable for a while, complete the terminate hook yourself";
