@@ -78,7 +78,8 @@ public record PeriodicModeStatus(
                 .map(kind -> new Condition(
                         kind,
                         Optional.ofNullable(shown.subject()),
-                        new Problem(shown.message(), Fix.from(shown.advice()))));
+                        new Problem(shown.message(), Fix.from(shown.advice())),
+                        kind.rank()));
     }
 
     /** Tells from its lock why periodic mode has not answered. */

@@ -5,7 +5,6 @@ import io.etcdaws.backup.rules.RestorableRanges;
 import io.etcdaws.health.page.InstanceCard;
 import io.etcdaws.health.rules.ClusterVerdict;
 import io.etcdaws.health.rules.Diagnosis;
-import io.etcdaws.health.rules.Finding;
 import io.etcdaws.health.rules.HealthCheckInput;
 import io.etcdaws.health.rules.HealthChecks;
 import io.etcdaws.health.rules.UnfinishedChangeChecks;
@@ -16,6 +15,7 @@ import io.etcdaws.model.PeerState.Serving;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.check.Condition;
+import io.etcdaws.model.check.Finding;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.model.tag.AutomaticRecoveryRecord;
 import io.etcdaws.platform.ExitCode;
@@ -238,10 +238,7 @@ record StatusReport(HealthCheckInput input) {
         List<String> lines = new ArrayList<>(List.of(result.verdict().text()));
         problems.stream().limit(1).forEach(it -> lines.addAll(beginWith(it)));
         lines.add("");
-        List<List<String>> table = Stream.concat(
-                        Stream.of(COLUMNS), result.nodes().stream().map(Row::cells))
-                .toList();
-        table.forEach(row -> lines.add(aligned(row, table)));
+        lines.addAll(table(COLUMNS, result.nodes().stream().map(Row::cells)));
         if (result.proxy() != null) {
             lines.add("");
             lines.addAll(lines(result.proxy()));
@@ -282,32 +279,26 @@ record StatusReport(HealthCheckInput input) {
         if (routing.members().isEmpty()) {
             return List.of(title + " unknown");
         }
-        List<List<String>> table = new ArrayList<>();
-        table.add(List.of("MEMBER", "ADDRESS", "CONNECTIONS", "NEW CLIENTS"));
-        for (ProxyRouting.Route route : routing.members()) {
-            String reason = route.reason() == null
-                    ? ""
-                    : (route.getsNewClients() ? ", although " : ", because ") + route.reason();
-            table.add(List.of(
-                    Objects.toString(route.name(), "-"),
-                    route.address(),
-                    String.valueOf(route.connections()),
-                    (route.getsNewClients() ? "yes" : "no") + reason));
-        }
-        return Stream.concat(Stream.of(title), table.stream().map(row -> aligned(row, table)))
-                .toList();
+        List<String> columns = List.of("MEMBER", "ADDRESS", "CONNECTIONS", "NEW CLIENTS");
+        List<String> table = table(columns, routing.members().stream().map(StatusReport::cells));
+        return Stream.concat(Stream.of(title), table.stream()).toList();
     }
 
-    private static String aligned(List<String> row, List<List<String>> table) {
-        return IntStream.range(0, row.size())
-                .mapToObj(column -> {
-                    int width = table.stream()
-                            .mapToInt(it -> it.get(column).length())
-                            .max()
-                            .orElseThrow();
-                    return row.get(column) + " ".repeat(width - row.get(column).length());
-                })
-                .collect(Collectors.joining("  "))
-                .stripTrailing();
+    private static List<String> cells(ProxyRouting.Route route) {
+        String answer = route.getsNewClients() ? "yes" : "no";
+        String link = route.getsNewClients() ? ", although " : ", because ";
+        String gets = route.reason() == null ? answer : answer + link + route.reason();
+        return List.of(Objects.toString(route.name(), "-"), route.address(), "" + route.connections(), gets);
+    }
+
+    private static List<String> table(List<String> columns, Stream<List<String>> body) {
+        List<List<String>> rows = Stream.concat(Stream.of(columns), body).toList();
+        String format = IntStream.range(0, columns.size())
+                .map(at -> rows.stream().mapToInt(it -> it.get(at).length()).reduce(1, Math::max))
+                .mapToObj(width -> "%-" + width + "s")
+                .collect(Collectors.joining("  "));
+        return rows.stream()
+                .map(it -> format.formatted(it.toArray()).stripTrailing())
+                .toList();
     }
 }

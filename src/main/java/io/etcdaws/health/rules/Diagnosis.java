@@ -4,6 +4,7 @@ import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.ShellCommand;
 import io.etcdaws.model.check.Condition.Kind;
+import io.etcdaws.model.check.Finding;
 import io.etcdaws.model.check.HealthCheckName;
 import java.util.HashSet;
 import java.util.List;

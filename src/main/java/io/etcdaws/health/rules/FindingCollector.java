@@ -6,6 +6,8 @@ import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.check.Condition;
 import io.etcdaws.model.check.Condition.Kind;
 import io.etcdaws.model.check.Condition.Rank;
+import io.etcdaws.model.check.Finding;
+import io.etcdaws.model.check.FindingCauses;
 import io.etcdaws.model.check.HealthCheckName;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -70,14 +72,9 @@ public record FindingCollector(
     }
 
     public void report(Condition condition) {
-        Problem problem = condition.problem();
-        condition
-                .subject()
-                .map(this::about)
-                .orElse(this)
-                .add(
-                        condition.kind(),
-                        condition.kind() == Kind.HARMFUL_SETTING ? problem.after("on this node, ") : problem);
+        Problem own = condition.problem();
+        Problem problem = condition.kind() == Kind.HARMFUL_SETTING ? own.after("on this node, ") : own;
+        condition.subject().map(this::about).orElse(this).add(condition.kind(), problem, condition.rank());
     }
 
     void needsEtcd(HealthCheckName check) {

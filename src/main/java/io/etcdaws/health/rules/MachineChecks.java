@@ -16,7 +16,6 @@ import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.check.Condition;
 import io.etcdaws.model.check.Condition.Kind;
-import io.etcdaws.model.check.Condition.Rank;
 import io.etcdaws.model.check.HealthCheckName;
 import java.time.Duration;
 import java.time.Instant;
@@ -68,8 +67,7 @@ record MachineChecks(HealthCheckInput input, Observation seen, Machine machine, 
         Instant now = input.facts().now();
         Optional<Condition> expires = ConditionDetector.ofCertificates(file, expiry, now);
         if (expires.isPresent()) {
-            found.add(
-                    Kind.CERTIFICATE_EXPIRES, expires.get().problem(), expiry.isBefore(now) ? Rank.CAUSE : Rank.FAULT);
+            found.report(expires.get());
         } else if (file.equals(ConditionDetector.OWN_AUTHORITY) && expiry.isBefore(now.plus(TIME_TO_ROTATE))) {
             found.warn(
                     Kind.CERTIFICATE_EXPIRES,

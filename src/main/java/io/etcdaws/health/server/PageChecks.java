@@ -2,13 +2,13 @@ package io.etcdaws.health.server;
 
 import io.etcdaws.backup.rules.RecordingHealth;
 import io.etcdaws.health.rules.ClusterVerdict;
-import io.etcdaws.health.rules.Finding;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.check.Condition;
 import io.etcdaws.model.check.Condition.Kind;
+import io.etcdaws.model.check.Finding;
 import io.etcdaws.model.check.HealthCheckName;
 import io.etcdaws.model.time.MonotonicTime;
 import io.etcdaws.platform.files.FileErrors;

@@ -323,17 +323,11 @@ public final class PrometheusMetrics implements RoundListener {
     }
 
     private void reportConditions(GaugeWithCallback.Callback gauge) {
+        List<Condition.Kind> open =
+                conditions.all().stream().map(Condition::kind).toList();
         Stream.of(Condition.Kind.values())
                 .filter(kind -> kind.source() != Condition.Source.DIAGNOSIS)
-                .map(PrometheusMetrics::lowerCase)
-                .forEach(kind -> gauge.call(valueOf(kind), kind));
-    }
-
-    private int valueOf(String kind) {
-        return conditions.all().stream()
-                        .anyMatch(condition -> lowerCase(condition.kind()).equals(kind))
-                ? 1
-                : 0;
+                .forEach(kind -> gauge.call(open.contains(kind) ? 1 : 0, kind.label()));
     }
 
     private Map<String, Long> expiries() {

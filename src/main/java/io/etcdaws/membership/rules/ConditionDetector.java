@@ -31,6 +31,7 @@ import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.InstanceSighting;
 import io.etcdaws.model.check.Condition;
 import io.etcdaws.model.check.Condition.Kind;
+import io.etcdaws.model.check.Condition.Rank;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.EtcdVersion;
 import io.etcdaws.model.etcd.HostAddress;
@@ -93,12 +94,14 @@ public final class ConditionDetector {
 
     /** Returns a condition if the earliest expiry in a certificate file is within three weeks. Nodes renew their own certificates months before. */
     public static Optional<Condition> ofCertificates(String file, Instant expiry, Instant now) {
-        String when = expiry.isBefore(now)
+        boolean hasExpired = expiry.isBefore(now);
+        String when = hasExpired
                 ? " expired on " + expiry + "; connections that need it fail"
                 : " expires on " + expiry + "; then nodes and clients cannot connect";
-        Fix fix = fixOfCertificate(file, expiry.isBefore(now));
-        Condition condition = new Condition(Kind.CERTIFICATE_EXPIRES, "a certificate in " + file + when, fix);
-        return expiry.isBefore(now.plus(TIME_TO_RENEW)) ? Optional.of(condition) : Optional.empty();
+        Problem problem = new Problem("a certificate in " + file + when, fixOfCertificate(file, hasExpired));
+        Rank rank = hasExpired ? Rank.CAUSE : Rank.FAULT;
+        return Optional.of(new Condition(Kind.CERTIFICATE_EXPIRES, Optional.empty(), problem, rank))
+                .filter(any -> expiry.isBefore(now.plus(TIME_TO_RENEW)));
     }
 
     private static Fix fixOfCertificate(String file, boolean hasExpired) {

@@ -2,6 +2,7 @@ package io.etcdaws.model.check;
 
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
+import java.util.Locale;
 import java.util.Optional;
 
 /**
@@ -9,10 +10,10 @@ import java.util.Optional;
  *
  * @param subject the instance or member; empty if it is this node or the group
  */
-public record Condition(Kind kind, Optional<String> subject, Problem problem) {
+public record Condition(Kind kind, Optional<String> subject, Problem problem, Rank rank) {
 
     public Condition(Kind kind, Problem problem) {
-        this(kind, Optional.empty(), problem);
+        this(kind, Optional.empty(), problem, kind.rank());
     }
 
     public Condition(Kind kind, String message, Fix fix) {
@@ -25,7 +26,7 @@ public record Condition(Kind kind, Optional<String> subject, Problem problem) {
     }
 
     public Condition about(Object other) {
-        return new Condition(kind, Optional.of(other.toString()), problem);
+        return new Condition(kind, Optional.of(other.toString()), problem, rank);
     }
 
     public String message() {
@@ -174,6 +175,11 @@ public record Condition(Kind kind, Optional<String> subject, Problem problem) {
 
         public Source source() {
             return source;
+        }
+
+        /** As the metric and the log name it, such as {@code no_quorum}. */
+        public String label() {
+            return name().toLowerCase(Locale.ROOT);
         }
     }
 }

@@ -2,10 +2,10 @@ package io.etcdaws.platform.jobs;
 
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.check.Condition;
+import io.etcdaws.model.check.FindingCauses;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -53,7 +53,7 @@ public final class OpenConditions {
         return new OpenConditions(NOPLogger.NOP_LOGGER, any -> Optional.empty());
     }
 
-    /** Those of the rounds come first. */
+    /** The one to begin with comes first. One that another one explains refers to it, in place of its own fix. */
     public List<Condition> all() {
         return all;
     }
@@ -69,14 +69,29 @@ public final class OpenConditions {
             return;
         }
         bySource.put(source, List.copyOf(found));
-        all = bySource.values().stream().flatMap(List::stream).toList();
-        List<Condition> begun = without(found, before);
+        List<Condition> earlier = all;
+        all = FindingCauses.relateConditions(
+                bySource.values().stream().flatMap(List::stream).toList());
+        List<Condition> added = without(found, before);
+        List<Condition> begun = all.stream()
+                .filter(it -> added.stream().anyMatch(other -> saysTheSame(it, other)) || hasLostItsCause(it, earlier))
+                .toList();
         List<Condition> ended = without(before, found);
         begun.forEach(it -> shown.apply(it)
                 .ifPresent(problem -> log.warn(
-                        "{}", problem.withRemark("condition " + it.kind().name().toLowerCase(Locale.ROOT)))));
+                        "{}", problem.withRemark("condition " + it.kind().label()))));
         ended.forEach(it -> log.info("resolved: {}", it.message()));
         listeners.forEach(listener -> listener.changed(begun, ended));
+    }
+
+    /** Its own fix applies from now on, and the log may not have it yet. */
+    private static boolean hasLostItsCause(Condition open, List<Condition> earlier) {
+        return open.rank() != Condition.Rank.CONSEQUENCE
+                && earlier.stream().anyMatch(it -> it.rank() == Condition.Rank.CONSEQUENCE && saysTheSame(it, open));
+    }
+
+    private static boolean saysTheSame(Condition one, Condition other) {
+        return one.kind() == other.kind() && one.message().equals(other.message());
     }
 
     private static List<Condition> without(List<Condition> some, List<Condition> others) {

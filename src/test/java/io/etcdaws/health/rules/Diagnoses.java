@@ -3,6 +3,7 @@ package io.etcdaws.health.rules;
 import io.etcdaws.backup.rules.BackupStatus;
 import io.etcdaws.membership.rules.Scene;
 import io.etcdaws.model.advice.Problem;
+import io.etcdaws.model.check.Finding;
 import io.etcdaws.model.check.HealthCheckName;
 import io.etcdaws.platform.config.Defaults;
 import java.time.Duration;

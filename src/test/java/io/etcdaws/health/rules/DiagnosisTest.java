@@ -15,6 +15,8 @@ import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.check.Condition;
 import io.etcdaws.model.check.Condition.Kind;
+import io.etcdaws.model.check.Finding;
+import io.etcdaws.model.check.FindingCauses;
 import io.etcdaws.model.etcd.EtcdOptions;
 import io.etcdaws.model.etcd.LocalEtcdEvidence;
 import io.etcdaws.model.etcd.MemberId;

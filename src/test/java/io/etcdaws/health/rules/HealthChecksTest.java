@@ -23,6 +23,7 @@ import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.aws.LifecycleTransition;
 import io.etcdaws.model.check.Condition;
+import io.etcdaws.model.check.Finding;
 import io.etcdaws.model.check.HealthCheckName;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.EtcdVersion;
@@ -30,6 +31,7 @@ import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.model.etcd.SnapshotId;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.cli.CommandReport;
+import io.etcdaws.platform.config.Defaults;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -77,6 +79,25 @@ class HealthChecksTest {
                         "a leader version 3.6.7, InService running zone=a",
                         "b voter version 3.6.7, InService running zone=b",
                         "c voter version 3.6.7, InService running zone=c");
+    }
+
+    /** Only the store tells it what another node knows about a large database. */
+    @Test
+    void aMemberThatCannotReadTheNotesOfTheOthersIsNeverHealthy() {
+        HealthCheckInput input = input(scene());
+        assertEquals(ClusterVerdict.Level.OK, Diagnosis.of(input).verdict().level());
+
+        for (Optional<String> failure : List.of(Optional.<String>empty(), Optional.of("the store is down"))) {
+            BackupStatus backups = failure.isEmpty()
+                    ? BackupStatus.NOT_CONFIGURED
+                    : input.facts().stored().backups();
+            Facts facts = Defaults.of(input.facts())
+                    .with("stored", HealthChecks.Stored.unread(backups, failure))
+                    .build();
+            assertTrue(Diagnosis.of(new HealthCheckInput(input.seen(), input.policy(), facts))
+                    .verdict()
+                    .fails());
+        }
     }
 
     private List<String> fixes(Scene scene) {

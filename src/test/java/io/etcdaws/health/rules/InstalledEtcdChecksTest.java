@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.etcdaws.membership.rules.Scene;
 import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.Problem;
+import io.etcdaws.model.check.Finding;
 import io.etcdaws.model.check.HealthCheckName;
 import io.etcdaws.platform.datadir.MissingEtcdutlAdvice;
 import java.util.List;

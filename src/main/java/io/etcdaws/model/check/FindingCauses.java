@@ -1,20 +1,23 @@
-package io.etcdaws.health.rules;
+package io.etcdaws.model.check;
+
+import static java.util.function.Predicate.not;
 
 import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.check.Condition.Kind;
 import io.etcdaws.model.check.Condition.Rank;
-import io.etcdaws.model.check.HealthCheckName;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiPredicate;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Says which finding explains which. Nothing else relates two findings. */
-final class FindingCauses {
+public final class FindingCauses {
 
     /** Among findings of one rank, those that keep clients from etcd come first. */
     private static final List<HealthCheckName> URGENT = List.of(
@@ -77,7 +80,31 @@ final class FindingCauses {
     }
 
     /** Orders the findings. A cause takes the place of what it explains, and each consequence refers to its cause. */
-    static List<Finding> relate(List<Finding> found) {
+    public static List<Finding> relate(List<Finding> found) {
+        return relate(
+                found,
+                cause -> cause.check() == HealthCheckName.NODES || OF_MEMBERS.contains(cause.kind())
+                        ? cause.subject()
+                        : "the check '" + cause.check() + "'");
+    }
+
+    /** The same for the conditions. A consequence stays among them, so it keeps its metric and its alert. */
+    public static List<Condition> relateConditions(List<Condition> open) {
+        List<Finding> found = open.stream()
+                .map(it -> new Finding(
+                        it.kind(),
+                        it.subject().orElse(""),
+                        it.problem(),
+                        it.kind().check(),
+                        it.rank()))
+                .toList();
+        return relate(found, cause -> "the condition " + cause.kind().label()).stream()
+                .map(it -> new Condition(
+                        it.kind(), Optional.of(it.subject()).filter(not(String::isEmpty)), it.problem(), it.rank()))
+                .toList();
+    }
+
+    private static List<Finding> relate(List<Finding> found, Function<Finding, String> name) {
         List<Finding> sorted = found.stream()
                 .sorted(Comparator.comparing(Finding::rank)
                         .thenComparing(it -> URGENT.contains(it.check()) ? URGENT.indexOf(it.check()) : URGENT.size())
@@ -91,10 +118,7 @@ final class FindingCauses {
             boolean isIdle = finding.kind() == Kind.VOTERS_MISSING
                     || (finding.kind() == Kind.NO_WRITES && root.check() == finding.check());
             if (!root.equals(finding) && !isIdle) {
-                String name = root.check() == HealthCheckName.NODES || OF_MEMBERS.contains(root.kind())
-                        ? root.subject()
-                        : "the check '" + root.check() + "'";
-                related.add(finding.with(Fix.of("follow the fix for " + name), Rank.CONSEQUENCE));
+                related.add(finding.with(Fix.of("follow the fix for " + name.apply(root)), Rank.CONSEQUENCE));
             }
         }
         return related.stream()

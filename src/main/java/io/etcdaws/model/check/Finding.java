@@ -1,14 +1,13 @@
-package io.etcdaws.health.rules;
+package io.etcdaws.model.check;
 
 import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.check.Condition.Kind;
 import io.etcdaws.model.check.Condition.Rank;
-import io.etcdaws.model.check.HealthCheckName;
 
 /**
- * One problem of a {@link Diagnosis}.
+ * One problem of the diagnosis.
  *
  * @param subject the id of an instance, the name of a member without one, or the name of the group
  * @param check the line of {@code doctor} that shows it
@@ -27,7 +26,7 @@ public record Finding(Kind kind, String subject, Problem problem, HealthCheckNam
         return problem.fix().equals(other.problem.fix());
     }
 
-    Finding with(Fix fix, Rank newRank) {
+    public Finding with(Fix fix, Rank newRank) {
         return new Finding(kind, subject, new Problem(problem.wording(), fix), check, newRank);
     }
 
