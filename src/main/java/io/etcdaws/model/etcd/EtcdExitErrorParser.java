@@ -21,9 +21,10 @@ public final class EtcdExitErrorParser {
     private static final Pattern TEXT =
             Pattern.compile("\"(?:msg|error|environment-variable)\":\"((?:[^\"\\\\]++|\\\\.)*+)\"");
 
-    /** Such a line names a client's keys or user, and says nothing about this member. */
+    /** Such a line names a client's keys or user, and says nothing about this member. journald cuts a long one into pieces. */
     private static final Pattern OF_CLIENT = Pattern.compile(
-            "\\brequest \"|\"(?:request|request content|user|user-name)\":|authentication request| [EW] \\| auth: ");
+            "\\brequest \"|\"(?:request|request content|user|user-name)\":|authentication request| [EW] \\| auth: "
+                    + "|\\bkey:\\\\\"|\" with (?:response|result) \"");
 
     /** What etcd logs first in each run. */
     private static final Pattern START =

@@ -82,6 +82,8 @@ class RepeatedErrorParserTest {
     @ValueSource(
             strings = {
                 "2027-01-04 14:24:02.888725 W | etcdserver: failed to apply request \"header:<ID:7 > put:<key:\\\"/secret\\\" lease:4660 >\" with response \"\" took (8.162µs) to execute, err is lease not found",
+                "size:1 >> success:<request_put:<key:\\\"/secret\\\" lease:4660 >> > failure:<request_range:<key:\\\"/secret",
+                "secret\\\" lease:4660 >\" with response \"\" took (8.162µs) to execute, err is lease not found",
                 "2027-01-04 14:24:02.254356 E | etcdserver: invalid authentication request to user secret was issued",
                 "{\"level\":\"warn\",\"msg\":\"failed to apply request\",\"request\":\"put:<key:\\\"ready to serve client requests\\\" >\",\"response\":\"\",\"error\":\"lease not found\"}",
                 "{\"level\":\"warn\",\"msg\":\"invalid authentication was requested\",\"user\":\"secret\",\"error\":\"auth: authentication failed, invalid user ID or password\"}"
