@@ -2,6 +2,7 @@ package io.etcdaws.backup.store;
 
 import io.etcdaws.platform.aws.AwsCallException;
 import io.etcdaws.platform.config.S3Encryption;
+import io.etcdaws.platform.http.ProxyAnswerException;
 import java.io.IOException;
 import java.net.URI;
 import java.util.Optional;
@@ -119,7 +120,7 @@ record S3ErrorResponse(int status, String code, String message, Optional<String>
     }
 
     private static String adviceOnStore(Optional<URI> endpoint, Throwable failure, AwsCallException general) {
-        if (general.getMessage().contains("the proxy answered " + TOO_LARGE)) {
+        if (ProxyAnswerException.hasCaused(failure, TOO_LARGE)) {
             return ". " + ABOUT_SIZE;
         }
         if (endpoint.isEmpty()) {

@@ -3,7 +3,6 @@ package io.etcdaws.platform.http;
 import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.platform.http.TcpConnector.Route;
 import io.etcdaws.platform.os.Threads;
-import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Map;
@@ -177,7 +176,7 @@ public final class PooledHttp {
         if (response.status() == PROXY_WANTS_LOGIN
                 || (page && response.head().status().isFailure())) {
             throw new CompletionException(
-                    new IOException("the proxy answered " + response.head().status()));
+                    new ProxyAnswerException(response.head().status()));
         }
         return response;
     }
