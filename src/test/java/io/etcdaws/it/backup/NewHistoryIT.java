@@ -11,6 +11,7 @@ import io.etcdaws.it.LabNode;
 import io.etcdaws.it.Processes;
 import io.etcdaws.it.RecordingTest;
 import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.released.Release;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -145,6 +146,25 @@ class NewHistoryIT extends RecordingTest {
         write(node, "only on the disk", 1);
         node.killEtcd();
         assertSays(restore(node, "latest --yes").succeeded(), "this node's own data (revision 3,");
+        LabNode next = backedUp(loseAll(group));
+        restoreOn(next);
+        assertEquals("key\nlatest\n", etcdctl(next, "get key"));
+    }
+
+    @Test
+    void theLastReleaseNeverRestoresAnAbandonedHistoryAsTheLatest() {
+        LabGroup group = groupOf(1).serving();
+        LabNode node = backedUp(group.node(0));
+        Path volume = copyOfVolume(node);
+        write(node, "abandoned", 10);
+        node.run("snapshot", "save").succeeded();
+        rollBack(node, volume);
+        write(node, "latest", 1);
+        node.run("snapshot", "save").succeeded();
+
+        LabNode old = backedUp(loseAll(group)).withRelease(Release.last());
+        assertEnds(7, "may be the latest", restore(old, "latest --yes"));
+
         LabNode next = backedUp(loseAll(group));
         restoreOn(next);
         assertEquals("key\nlatest\n", etcdctl(next, "get key"));
