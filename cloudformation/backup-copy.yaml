@@ -1,7 +1,7 @@
 AWSTemplateFormatVersion: '2010-09-09'
 Description: >-
   A bucket for a copy of the backup of an etcd-aws cluster, and an alarm for its lag. Deploy it in another region or
-  account, and give its outputs to the stack of the cluster. See docs/backup-copy.md.
+  account, and give its outputs to the stack of the cluster. See docs/backup/backups.md#copy-to-another-region.
 
 Metadata:
   AWS::CloudFormation::Interface:
@@ -160,8 +160,8 @@ Resources:
     Condition: IsSourceAccount
     Properties:
       AlarmDescription: >-
-        The copy of the backup was more than 15 minutes behind, or S3 has reported nothing for an hour. See "Alarms" in
-        docs/backup-copy.md.
+        The copy of the backup was more than 15 minutes behind, or S3 has reported nothing for an hour. See "Alarms of the copy" in
+        docs/backup/backups.md.
       Namespace: AWS/S3
       MetricName: ReplicationLatency
       Dimensions:

@@ -43,7 +43,7 @@ Parameters:
     Description: >-
       Settings of etcd-aws and etcd on the members, separated by spaces, such as ETCD_AWS_CHANGES_RETENTION=72h
       ETCD_SNAPSHOT_COUNT=5000. Put a value with spaces in quotes. A change replaces the instances one by one. See
-      docs/configuration.md.
+      docs/operate/configuration.md.
     ConstraintDescription: must be one line of ASCII text.
   DeletionProtection:
     Type: String
@@ -157,7 +157,7 @@ Parameters:
     AllowedPattern: '([a-z0-9][a-z0-9.-]{2,62})?'
     Description: >-
       The bucket in another region or account to which S3 copies all new files of the backup. backup-copy.yaml creates it.
-      See docs/backup-copy.md.
+      See docs/backup/backups.md#copy-to-another-region.
     ConstraintDescription: must be the name of a bucket, or empty.
   CopyKmsKey:
     Type: String
@@ -171,7 +171,7 @@ Parameters:
     AllowedPattern: '(s3://[a-z0-9.-]+(/[A-Za-z0-9_.=+-]+)*)?'
     Description: >-
       The backup with whose data a new stack starts, as s3://BUCKET/GROUP. It is only read, and only used once. If empty, a
-      new cluster is empty. See docs/new-stack.md.
+      new cluster is empty. See docs/backup/restore.md#a-new-stack-from-a-backup.
     ConstraintDescription: must be s3://BUCKET/GROUP without a trailing slash, or empty.
   RestoreAcceptDataLoss:
     Type: String
@@ -185,7 +185,7 @@ Parameters:
     Description: >-
       If `yes`, a cluster that has lost its quorum for good restores itself. The last seconds of writes may be lost.
       To cover failed hardware, add ETCD_AWS_RECOVERY_MAX_LOSS=30m to Settings, which risks 30 minutes of writes.
-      A change replaces the instances one by one. See docs/recovery.md.
+      A change replaces the instances one by one. See docs/backup/restore.md#automatic-recovery.
   BundleUrl:
     Type: String
     AllowedPattern: 's3://[a-z0-9-]+/[A-Za-z0-9/_.-]+'
@@ -253,7 +253,7 @@ Parameters:
     AllowedValues: ['no', 'yes']
     Description: >-
       Whether to create an internal Network Load Balancer, which gives clients one address. Use it for clients that cannot
-      have a proxy on their own machine. See docs/clients.md.
+      have a proxy on their own machine. See docs/connect/clients.md.
   HostedZoneId:
     Type: String
     Default: ''
@@ -289,7 +289,7 @@ Parameters:
     AllowedPattern: '(sg-[0-9a-f]{8,17})?'
     Description: >-
       The security group of your Prometheus. It can then read the members' metrics on ports 2381 and 2382, but no data. Setting
-      or clearing it replaces the instances one by one. See docs/alerts.md.
+      or clearing it replaces the instances one by one. See docs/operate/monitoring.md.
     ConstraintDescription: must be the id of a security group, or empty.
 
   # Stacks of format 1 were created from the templates of commit eee2aa00. These parameters, and the rules and conditions at
@@ -357,7 +357,7 @@ Rules:
       - Assert: !Not [!Equals [!Ref CopyKmsKey, '']]
         AssertDescription: >-
           CopyBucket requires CopyKmsKey, or S3 copies nothing. Update the stack of the copy with WithKmsKey=yes, and give its
-          output CopyKmsKey to this stack. See docs/backup-copy.md.
+          output CopyKmsKey to this stack. See docs/backup/backups.md#copy-to-another-region.
   # Format 1
   FormatIsNamed:
     RuleCondition: !Not [!Equals [!Ref OperatingSystem, '']]
@@ -365,14 +365,14 @@ Rules:
       - Assert: !Not [!Equals [!Ref StackFormat, '']]
         AssertDescription: >-
           OperatingSystem requires StackFormat. A stack that was created from the templates of commit eee2aa00 needs
-          StackFormat=1 and a new bundle, or its new nodes cannot reach the cluster. See docs/upgrades.md.
+          StackFormat=1 and a new bundle, or its new nodes cannot reach the cluster. See docs/operate/upgrades.md#stacks-of-format-1.
   AuthoritySourceNeedsFormat1:
     RuleCondition: !Not [!Equals [!Ref TlsAuthoritySource, '']]
     Assertions:
       - Assert: !Equals [!Ref StackFormat, '1']
         AssertDescription: >-
           TlsAuthoritySource requires StackFormat=1, which is for stacks that were created from the templates of commit
-          eee2aa00. See docs/upgrades.md.
+          eee2aa00. See docs/operate/upgrades.md#stacks-of-format-1.
   Format1NeedsAuthoritySource:
     RuleCondition: !Equals [!Ref StackFormat, '1']
     Assertions:
@@ -1065,7 +1065,7 @@ Resources:
         Count: !Ref ClusterSize
         Timeout: !If [HasRestore, PT60M, PT20M]
     UpdatePolicy:
-      # docs/deploy-aws.md explains the steps of an update, and the lifecycle hooks.
+      # docs/install/cloudformation.md explains the steps of an update, and the lifecycle hooks.
       AutoScalingRollingUpdate:
         MaxBatchSize: 1
         MinInstancesInService: !Ref ClusterSize
@@ -1299,7 +1299,7 @@ Resources:
     Properties:
       AlarmDescription: >-
         A certificate or the certificate authority expires within 21 days. After that, nodes and clients cannot connect.
-        On the node, run "journalctl -u etcd-aws-certificates". See "Rotate certificates" in docs/runbooks.md.
+        On the node, run "journalctl -u etcd-aws-certificates". See "Rotate certificates" in docs/connect/tls.md.
       Namespace: etcd-aws
       MetricName: CertificateDays
       Dimensions: [{ Name: Group, Value: !Ref Group }]
@@ -1318,7 +1318,7 @@ Resources:
     Properties:
       AlarmDescription: >-
         etcd's database has used 85 % of its quota (DatabaseQuota). When it is full, the cluster refuses all writes. Run etcd-aws usage,
-        or see "The database is nearly full" in docs/alerts.md.
+        or see "The database is nearly full" in docs/operate/runbooks.md.
       Namespace: etcd-aws
       MetricName: DatabaseUsed
       Dimensions: [{ Name: Group, Value: !Ref Group }]
@@ -1335,7 +1335,7 @@ Resources:
     Type: AWS::CloudWatch::Alarm
     Condition: HasAlarms
     Properties:
-      AlarmDescription: A data volume is 80 % full. When it is full, etcd stops. See "The data volume is nearly full" in docs/alerts.md.
+      AlarmDescription: A data volume is 80 % full. When it is full, etcd stops. See "The data volume is nearly full" in docs/operate/runbooks.md.
       Namespace: etcd-aws
       MetricName: DataVolumeUsed
       Dimensions: [{ Name: Group, Value: !Ref Group }]
@@ -1371,7 +1371,7 @@ Resources:
     Type: AWS::CloudWatch::Alarm
     Condition: HasAlarms
     Properties:
-      AlarmDescription: The members have had different data. See "The data of a member differs" in docs/runbooks.md.
+      AlarmDescription: The members have had different data. See "The data of a member differs" in docs/operate/runbooks.md.
       Namespace: etcd-aws
       MetricName: DataDiffers
       Dimensions: [{ Name: Group, Value: !Ref Group }]
@@ -1407,7 +1407,7 @@ Resources:
     Type: AWS::CloudWatch::Alarm
     Condition: HasCopyAlarm
     Properties:
-      AlarmDescription: S3 failed to copy a file of the backup, and does not try again. See "Alarms" in docs/backup-copy.md.
+      AlarmDescription: S3 failed to copy a file of the backup, and does not try again. See "Alarms of the copy" in docs/backup/backups.md.
       Namespace: AWS/S3
       MetricName: OperationsFailedReplication
       Dimensions:

@@ -173,14 +173,14 @@ Rules:
       - Assert: !Not [!Equals [!Ref StackFormat, '']]
         AssertDescription: >-
           OperatingSystem requires StackFormat. A stack that was created from the templates of commit eee2aa00 needs
-          StackFormat=1 and a new bundle, or its new nodes cannot reach the cluster. See docs/upgrades.md.
+          StackFormat=1 and a new bundle, or its new nodes cannot reach the cluster. See docs/operate/upgrades.md#stacks-of-format-1.
   AuthoritySourceNeedsFormat1:
     RuleCondition: !Not [!Equals [!Ref TlsAuthoritySource, '']]
     Assertions:
       - Assert: !Equals [!Ref StackFormat, '1']
         AssertDescription: >-
           TlsAuthoritySource requires StackFormat=1, which is for stacks that were created from the templates of commit
-          eee2aa00. See docs/upgrades.md.
+          eee2aa00. See docs/operate/upgrades.md#stacks-of-format-1.
   Format1NeedsAuthoritySource:
     RuleCondition: !Equals [!Ref StackFormat, '1']
     Assertions:

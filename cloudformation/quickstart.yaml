@@ -87,7 +87,7 @@ Parameters:
     Description: >-
       Settings of etcd-aws and etcd on the members, separated by spaces, such as ETCD_AWS_CHANGES_RETENTION=72h
       ETCD_SNAPSHOT_COUNT=5000. Put a value with spaces in quotes. A change replaces the instances one by one. See
-      docs/configuration.md.
+      docs/operate/configuration.md.
     ConstraintDescription: must be one line of ASCII text.
   DeletionProtection:
     Type: String
@@ -189,7 +189,7 @@ Parameters:
     AllowedPattern: '([a-z0-9][a-z0-9.-]{2,62})?'
     Description: >-
       The bucket in another region or account to which S3 copies all new files of the backup. backup-copy.yaml creates it.
-      See docs/backup-copy.md.
+      See docs/backup/backups.md#copy-to-another-region.
     ConstraintDescription: must be the name of a bucket, or empty.
   CopyKmsKey:
     Type: String
@@ -203,7 +203,7 @@ Parameters:
     AllowedPattern: '(s3://[a-z0-9.-]+(/[A-Za-z0-9_.=+-]+)*)?'
     Description: >-
       The backup with whose data a new stack starts, as s3://BUCKET/GROUP. It is only read, and only used once. If empty, a
-      new cluster is empty. See docs/new-stack.md.
+      new cluster is empty. See docs/backup/restore.md#a-new-stack-from-a-backup.
     ConstraintDescription: must be s3://BUCKET/GROUP without a trailing slash, or empty.
   RestoreAcceptDataLoss:
     Type: String
@@ -217,7 +217,7 @@ Parameters:
     Description: >-
       If `yes`, a cluster that has lost its quorum for good restores itself. The last seconds of writes may be lost.
       To cover failed hardware, add ETCD_AWS_RECOVERY_MAX_LOSS=30m to Settings, which risks 30 minutes of writes.
-      A change replaces the instances one by one. See docs/recovery.md.
+      A change replaces the instances one by one. See docs/backup/restore.md#automatic-recovery.
   TlsKmsKeyArn:
     Type: String
     Default: ''
@@ -254,7 +254,7 @@ Parameters:
     AllowedValues: ['no', 'yes']
     Description: >-
       Whether to create an internal Network Load Balancer, which gives clients one address. Use it for clients that cannot
-      have a proxy on their own machine. See docs/clients.md.
+      have a proxy on their own machine. See docs/connect/clients.md.
   HostedZoneId:
     Type: String
     Default: ''
@@ -291,7 +291,7 @@ Parameters:
     AllowedPattern: '(sg-[0-9a-f]{8,17})?'
     Description: >-
       The security group of your Prometheus. It can then read the members' metrics on ports 2381 and 2382, but no data. Setting
-      or clearing it replaces the instances one by one. See docs/alerts.md.
+      or clearing it replaces the instances one by one. See docs/operate/monitoring.md.
     ConstraintDescription: must be the id of a security group, or empty.
   TemplatesUrl:
     Type: String
@@ -377,7 +377,7 @@ Rules:
       - Assert: !Not [!Equals [!Ref CopyKmsKey, '']]
         AssertDescription: >-
           CopyBucket requires CopyKmsKey, or S3 copies nothing. Update the stack of the copy with WithKmsKey=yes, and give its
-          output CopyKmsKey to this stack. See docs/backup-copy.md.
+          output CopyKmsKey to this stack. See docs/backup/backups.md#copy-to-another-region.
   # Format 1
   FormatIsNamed:
     RuleCondition: !Not [!Equals [!Ref OperatingSystem, '']]
@@ -385,7 +385,7 @@ Rules:
       - Assert: !Not [!Equals [!Ref StackFormat, '']]
         AssertDescription: >-
           OperatingSystem requires StackFormat. A stack that was created from the templates of commit eee2aa00 needs
-          StackFormat=1 and a new bundle, or its new nodes cannot reach the cluster. See docs/upgrades.md.
+          StackFormat=1 and a new bundle, or its new nodes cannot reach the cluster. See docs/operate/upgrades.md#stacks-of-format-1.
 
 Conditions:
   HasProxy: !Equals [!Ref WithProxy, 'yes']

@@ -1,4 +1,4 @@
-# Prometheus alert rules for etcd-aws and etcd. docs/alerts.md says how to install them.
+# Prometheus alert rules for etcd-aws and etcd. docs/operate/monitoring.md says how to install them.
 # All metrics have the labels group, the auto scaling group, and instance, the instance id.
 # When a machine dies with its agent, Prometheus repeats its last values for five minutes. So the rules read only samples of the last 90 s.
 groups:
@@ -17,7 +17,7 @@ groups:
           summary: >-
             The etcd cluster {{ $labels.group }} has no quorum: clients cannot read or write. Do not terminate any instance.
             Bring back the members that have data.
-          runbook_url: docs/runbooks.md#quorum-lost
+          runbook_url: docs/operate/runbooks.md#quorum-lost
 
       - alert: EtcdNoMetrics
         # If other groups still send metrics, a silent group counts for a day, because it may have been deleted.
@@ -31,7 +31,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: No etcd node{{ with $labels.group }} of the cluster {{ . }}{{ end }} sends metrics. Check whether the instances still exist.
-          runbook_url: docs/alerts.md#no-node-sends-metrics
+          runbook_url: docs/operate/runbooks.md#no-node-sends-metrics
 
       - alert: EtcdNodeNotReady
         # A member that waits for its successor is not ready, either. If that takes too long, EtcdNotConverged fires.
@@ -44,7 +44,7 @@ groups:
           summary: >-
             Node {{ $labels.instance }} of the etcd cluster {{ $labels.group }} is not a healthy member, or etcd-aws does not answer
             there. Until this is fixed, the cluster tolerates fewer failures.
-          runbook_url: docs/runbooks.md#a-node-does-not-join
+          runbook_url: docs/operate/runbooks.md#a-node-does-not-join
 
       - alert: EtcdMemberMissing
         # A dead machine reports nothing, so this asks the ready nodes. Its member is unhealthy at first, and missing after its removal.
@@ -64,7 +64,7 @@ groups:
           summary: >-
             A voter of the etcd cluster {{ $labels.group }} is unhealthy or missing, so the cluster tolerates fewer failures.
             etcd-aws status shows which one.
-          runbook_url: docs/alerts.md#a-member-is-missing
+          runbook_url: docs/operate/runbooks.md#a-member-is-missing
 
       - alert: EtcdNotConverged
         # Members and group never match while an update replaces one node after another. Each new voter gives it 10 more minutes.
@@ -76,7 +76,7 @@ groups:
           summary: >-
             The members of the etcd cluster {{ $labels.group }} have not matched its instances for 10 minutes. A node cannot
             join, or a dead member cannot be removed.
-          runbook_url: docs/runbooks.md#a-node-does-not-join
+          runbook_url: docs/operate/runbooks.md#a-node-does-not-join
 
       - alert: EtcdAwsRoundsFail
         expr: >-
@@ -89,7 +89,7 @@ groups:
           summary: >-
             Most rounds of etcd-aws on {{ $labels.instance }} fail, so this node cannot replace dead members. etcd itself is not
             affected.
-          runbook_url: docs/alerts.md#rounds-fail
+          runbook_url: docs/operate/runbooks.md#rounds-fail
 
       - alert: EtcdNeedsAttention
         expr: >-
@@ -101,7 +101,7 @@ groups:
         annotations:
           summary: >-
             The etcd cluster {{ $labels.group }} needs attention ({{ $labels.kind }}). The log of etcd-aws says what to do.
-          runbook_url: docs/alerts.md#conditions
+          runbook_url: docs/operate/monitoring.md#conditions
 
       - alert: EtcdDataDiffers
         # Without delay: the condition needs three comparisons, and a rebuild may end it within a minute.
@@ -111,7 +111,7 @@ groups:
           summary: >-
             The members of the etcd cluster {{ $labels.group }} have had different data, so clients may have read wrong values.
             Run etcd-aws doctor to see whether that is over.
-          runbook_url: docs/runbooks.md#the-data-of-a-member-differs
+          runbook_url: docs/operate/runbooks.md#the-data-of-a-member-differs
 
       - alert: EtcdRecoveredAutomatically
         expr: time() - max by (group) (etcd_aws_last_automatic_recovery_timestamp_seconds) < 3 * 3600
@@ -120,7 +120,7 @@ groups:
           summary: >-
             The etcd cluster {{ $labels.group }} was lost, and has restored itself.
             etcd-aws status says which writes may be lost.
-          runbook_url: docs/recovery.md#after-a-recovery
+          runbook_url: docs/backup/restore.md#after-a-recovery
 
       - alert: EtcdSnapshotTooOld
         # The condition adapts to the configured interval. The age also counts if nobody updates the condition any more:
@@ -133,7 +133,7 @@ groups:
           summary: >-
             No new snapshots of the etcd cluster {{ $labels.group }} are saved. If the cluster is lost now, all writes since the
             last snapshot are lost.
-          runbook_url: docs/alerts.md#backups-fail
+          runbook_url: docs/operate/runbooks.md#backups-fail
 
       - alert: EtcdChangesNotBackedUp
         expr: max by (group) (last_over_time(etcd_aws_condition{kind=~"recording_behind|recording_gap"}[90s])) == 1
@@ -143,7 +143,7 @@ groups:
           summary: >-
             The backup can lack the latest changes of the etcd cluster {{ $labels.group }}: their recording is behind, fails,
             or has a gap.
-          runbook_url: docs/alerts.md#changes-are-not-backed-up
+          runbook_url: docs/operate/runbooks.md#changes-are-not-backed-up
 
       - alert: EtcdRestoreDrillFailed
         expr: max by (group) (last_over_time(etcd_aws_condition{kind="drill_failed"}[90s])) == 1
@@ -152,7 +152,7 @@ groups:
           summary: >-
             A snapshot of the etcd cluster {{ $labels.group }} could not be restored in a drill. You may have no backup that
             works.
-          runbook_url: docs/alerts.md#backups-fail
+          runbook_url: docs/operate/runbooks.md#backups-fail
 
       - alert: EtcdCertificateExpires
         expr: last_over_time(etcd_aws_certificate_expiry_timestamp_seconds[90s]) - time() < 21 * 86400
@@ -161,7 +161,7 @@ groups:
           summary: >-
             {{ $labels.file }} on {{ $labels.instance }} expires in {{ $value | humanizeDuration }}. After that, nodes and
             clients cannot connect.
-          runbook_url: docs/runbooks.md#rotate-certificates
+          runbook_url: docs/connect/tls.md#rotate-certificates
 
       - alert: EtcdDatabaseNearlyFull
         expr: last_over_time(etcd_mvcc_db_total_size_in_bytes[90s]) / etcd_server_quota_backend_bytes > 0.8
@@ -171,7 +171,7 @@ groups:
           summary: >-
             etcd's database on {{ $labels.instance }} has reached {{ $value | humanizePercentage }} of its quota. At 100% etcd
             refuses all writes. etcd-aws usage shows what fills it.
-          runbook_url: docs/alerts.md#the-database-is-nearly-full
+          runbook_url: docs/operate/runbooks.md#the-database-is-nearly-full
 
       - alert: EtcdDiskSlow
         # Members send heartbeats every 100 ms.
@@ -184,4 +184,4 @@ groups:
           summary: >-
             The disk of {{ $labels.instance }} is too slow for etcd: one write in 100 takes {{ $value | humanizeDuration }} or
             longer. The cluster may keep losing its leader.
-          runbook_url: docs/alerts.md#the-disk-is-slow
+          runbook_url: docs/operate/runbooks.md#the-disk-is-slow

@@ -7,7 +7,7 @@ variable "ClusterSize" {
 }
 
 variable "Settings" {
-  description = "Settings of etcd-aws and etcd on the members, separated by spaces, such as ETCD_AWS_CHANGES_RETENTION=72h ETCD_SNAPSHOT_COUNT=5000. Put a value with spaces in quotes. A change replaces the instances one by one. See docs/configuration.md."
+  description = "Settings of etcd-aws and etcd on the members, separated by spaces, such as ETCD_AWS_CHANGES_RETENTION=72h ETCD_SNAPSHOT_COUNT=5000. Put a value with spaces in quotes. A change replaces the instances one by one. See docs/operate/configuration.md."
   type        = string
   default     = null
 }
@@ -106,7 +106,7 @@ variable "SnapshotKmsKey" {
 }
 
 variable "CopyBucket" {
-  description = "The bucket in another region or account to which S3 copies all new files of the backup. backup-copy.yaml creates it. See docs/backup-copy.md."
+  description = "The bucket in another region or account to which S3 copies all new files of the backup. backup-copy.yaml creates it. See docs/backup/backups.md#copy-to-another-region."
   type        = string
   default     = null
 }
@@ -118,7 +118,7 @@ variable "CopyKmsKey" {
 }
 
 variable "RestoreFrom" {
-  description = "The backup with whose data a new stack starts, as s3://BUCKET/GROUP. It is only read, and only used once. If empty, a new cluster is empty. See docs/new-stack.md."
+  description = "The backup with whose data a new stack starts, as s3://BUCKET/GROUP. It is only read, and only used once. If empty, a new cluster is empty. See docs/backup/restore.md#a-new-stack-from-a-backup."
   type        = string
   default     = null
 }
@@ -130,7 +130,7 @@ variable "RestoreAcceptDataLoss" {
 }
 
 variable "AutomaticRecovery" {
-  description = "If `yes`, a cluster that has lost its quorum for good restores itself. The last seconds of writes may be lost. To cover failed hardware, add ETCD_AWS_RECOVERY_MAX_LOSS=30m to Settings, which risks 30 minutes of writes. A change replaces the instances one by one. See docs/recovery.md."
+  description = "If `yes`, a cluster that has lost its quorum for good restores itself. The last seconds of writes may be lost. To cover failed hardware, add ETCD_AWS_RECOVERY_MAX_LOSS=30m to Settings, which risks 30 minutes of writes. A change replaces the instances one by one. See docs/backup/restore.md#automatic-recovery."
   type        = string
   default     = null
 }
@@ -192,7 +192,7 @@ variable "MetadataUsers" {
 }
 
 variable "LoadBalancer" {
-  description = "Whether to create an internal Network Load Balancer, which gives clients one address. Use it for clients that cannot have a proxy on their own machine. See docs/clients.md."
+  description = "Whether to create an internal Network Load Balancer, which gives clients one address. Use it for clients that cannot have a proxy on their own machine. See docs/connect/clients.md."
   type        = string
   default     = null
 }
@@ -228,7 +228,7 @@ variable "AlarmTopicArn" {
 }
 
 variable "MonitoringSecurityGroupId" {
-  description = "The security group of your Prometheus. It can then read the members' metrics on ports 2381 and 2382, but no data. Setting or clearing it replaces the instances one by one. See docs/alerts.md."
+  description = "The security group of your Prometheus. It can then read the members' metrics on ports 2381 and 2382, but no data. Setting or clearing it replaces the instances one by one. See docs/operate/monitoring.md."
   type        = string
   default     = null
 }

@@ -34,7 +34,7 @@ pytestmark = [pytest.mark.suite(name="scripts"), pytest.mark.thorough]
 RELEASES = {release.commit: release.files / "deployment" for release in releases.each()}
 LAST = RELEASES[releases.last().commit]
 
-# Where the releases contradict each other, the later one wins. docs/upgrade-notes.md gives the steps. An entry that no longer
+# Where the releases contradict each other, the later one wins. docs/operate/upgrades.md gives the steps. An entry that no longer
 # applies fails, too. The key is the release, the templates, and what differs.
 MACHINES = "etcd-peers etcd-proxy quickstart"
 CONTRADICTIONS = {

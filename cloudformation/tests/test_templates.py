@@ -499,7 +499,7 @@ class TemplatesTest(unittest.TestCase):
         self.assertEqual(plain.user_data(), monitored.user_data().replace(options[0], "").replace(options[1], ""))
         for option in options:
             self.assertIn(option, monitored.user_data())
-            self.assertIn(option, (ROOT / "docs/alerts.md").read_text())
+            self.assertIn(option, (ROOT / "docs/operate/monitoring.md").read_text())
 
     def test_aProxyIsInstalledAsAMember(self) -> None:
         """test_cloud_init.py runs the user data of members. Only they have log groups and a launch hook."""

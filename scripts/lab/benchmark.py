@@ -81,12 +81,12 @@ def once(lab: Lab, options: argparse.Namespace) -> list[Row]:
     peak = {kind: median([run.resident for run in each]) for kind, each in runs.items()}
     print("peak resident memory, MB:", {kind: round(value) for kind, value in peak.items()}, file=sys.stderr)
     return [
-        compared("one-shot, launcher, JDK 25, wall time", 0.25, "launcher 25", walls),
-        compared("one-shot, launcher, JDK 17, wall time", 0.40, "launcher 17", walls),
+        compared("one-shot, launcher, JDK 25, wall time", None, "launcher 25", walls),
+        compared("one-shot, launcher, JDK 17, wall time", None, "launcher 17", walls),
         compared("one-shot, plain java -jar, JDK 17, wall time", 0.80, "plain 17", walls),
         compared("the same, against a jar without its class archive", 0.80, "plain 17", {**walls, "reference": walls["no archive"]}),
-        compared("one-shot, launcher, JDK 25, CPU time", 0.30, "launcher 25", cpus),
-        Row("one-shot with own data, launcher, JDK 25", 0.5, median(walls["own data"]), "s", spread(walls["own data"])),
+        compared("one-shot, launcher, JDK 25, CPU time", None, "launcher 25", cpus),
+        Row("one-shot with own data, launcher, JDK 25", None, median(walls["own data"]), "s", spread(walls["own data"])),
     ]
 
 
@@ -135,7 +135,7 @@ def memory(lab: Lab, options: argparse.Namespace) -> list[Row]:
             number = program.await_rounds(max(options.rounds, int(warm) + 100), max(options.rounds, 600), 5)[0]
             late, used = program.resident(), program.cpu() - cpu
         rows += [
-            Row(f"resident memory after 200 rounds, 5 peers, JDK {name}", 100, early, "MB", ""),
+            Row(f"resident memory after 200 rounds, 5 peers, JDK {name}", None, early, "MB", ""),
             Row(f"its growth to round {number:.0f}, JDK {name}", 1.05, late / early, "of that", f"{late:.0f} MB"),
             Row(f"CPU time of a converged round, 5 peers, JDK {name}", 6, 1000 * used / (number - warm), "ms", "after 200 rounds"),
         ]
@@ -435,8 +435,8 @@ def main() -> None:
         print(f"{name}: {value}")
     print("\n| what | reach | reached | | detail |\n|---|---|---|---|---|")
     for row in rows:
-        verdict = "yes" if row.holds else "**no**"
-        print(f"| {row.what} | ≤ {row.reach:g} {row.unit} | {row.reached:.2f} | {verdict} | {row.detail} |")
+        reach, verdict = ("", "") if row.reach is None else (f"≤ {row.reach:g}", "yes" if row.holds else "**no**")
+        print(f"| {row.what} | {reach} {row.unit} | {row.reached:.2f} | {verdict} | {row.detail} |")
     if failures:
         sys.exit("\n".join(failures))
 

@@ -11,11 +11,12 @@ import unittest
 from pathlib import Path
 from typing import Any
 
+from runbooks import block
 from server import MOTO, Aws, aws_cli_settings, listen, serve
 from support import JAR, ROOT, DirectoryTest, run, write
 
 IMAGE = "localhost/etcd-aws-test"
-ANCESTOR_PAGE = ROOT / "docs/from-etcd-aws-cluster.md"
+ANCESTOR_PAGE = ROOT / "docs/install/from-etcd-aws-cluster.md"
 NOBODY = 65532
 MEMORY = "128m"
 # libjvm, six modules and Java's own class archive take 51 MB. An unneeded module such as java.desktop adds 15 MB.
@@ -42,8 +43,7 @@ def health_check() -> list[str]:
 
 def documented(part: str) -> list[str]:
     """The words of the one command for users of etcd-aws-cluster that contains a text."""
-    (command,) = (block for block in re.findall(r"(?ms)^```\n(.*?)^```$", ANCESTOR_PAGE.read_text()) if part in block)
-    return shlex.split(command)
+    return shlex.split(block("Replace only the script", part))
 
 
 def file_of_the_script(state: str, aws: Aws) -> str:

@@ -147,7 +147,7 @@ class MonitoringTest(DirectoryTest):
                 self.assertNotIn("private-value", run(*etcdctl, f"--endpoints={host}:2381", code=1))
 
     def test_theManualHasEachAlertAndAlarmWithItsSeverity(self) -> None:
-        table = (ROOT / "docs/alerts.md").read_text().split("## Alerts and alarms")[1].split("\n## ")[0]
+        table = (ROOT / "docs/operate/monitoring.md").read_text().split("## Alerts and alarms")[1].split("\n## ")[0]
         self.assertEqual({alert["alert"]: alert["labels"]["severity"] for alert in alerts()}, dict(re.findall(r"(?m)^\| `(Etcd\w+)` \| (\w+) \|", table)))
         templates = "".join(path.read_text() for path in (ROOT / "cloudformation").glob("*.yaml"))
         self.assertEqual(set(re.findall(r"(\w+):\n +Type: AWS::CloudWatch::Alarm", templates)), set(re.findall(r"`(\w+Alarm)`", table)))

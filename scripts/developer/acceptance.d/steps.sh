@@ -12,7 +12,7 @@ readonly TITLES=(
     "destroy the stack, and create a new one from its backup"
     "delete everything"
 )
-# docs/continuous-backup.md allows one interval and a running upload, or the time until another node takes the recording over.
+# docs/backup/backups.md allows one interval and a running upload, or the time until another node takes the recording over.
 readonly LOSABLE_SECONDS=15
 
 step_1() {

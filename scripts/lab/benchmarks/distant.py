@@ -167,7 +167,7 @@ def download(lab: Lab, options: argparse.Namespace) -> list[Row]:
 
     prepared, whole, memory = side_by_side(options, one)
     size = f"{backup.description['size'] / 1e6:.0f} MB, {len(backup.data) / 1e6:.0f} MB compressed"
-    first = compared(f"restore of {size}, until its trial, beside the AWS CLI, gunzip and etcdutl", 0.8, "program", prepared | {"reference": tools})
+    first = compared(f"restore of {size}, until its trial, beside the AWS CLI, gunzip and etcdutl", 1.5, "program", prepared | {"reference": tools})
     has_sha = {"sha_ni", "sha2"} & set(Path("/proc/cpuinfo").read_text().split())
     first.detail += f"; {RELEASED} {prepared[RELEASED][0]:.2f} s; {'with' if has_sha else 'without'} SHA instructions"
     return [

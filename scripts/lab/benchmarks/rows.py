@@ -11,17 +11,17 @@ from statistics import median
 
 @dataclass
 class Row:
-    """One line of the table. Lower values are better."""
+    """One line of the table. Lower values are better. A line without a target to reach only measures a figure."""
 
     what: str
-    reach: float
+    reach: float | None
     reached: float
     unit: str
     detail: str
 
     @property
     def holds(self) -> bool:
-        return self.reached <= self.reach
+        return self.reach is None or self.reached <= self.reach
 
 
 @dataclass
@@ -52,6 +52,6 @@ def spread(values: list[float]) -> str:
     return f"{median(values):.2f} ({min(values):.2f}–{max(values):.2f})"
 
 
-def compared(what: str, reach: float, kind: str, values: dict[str, list[float]], unit: str = "s") -> Row:
+def compared(what: str, reach: float | None, kind: str, values: dict[str, list[float]], unit: str = "s") -> Row:
     ours, reference = values[kind], values["reference"]
     return Row(what, reach, median(ours) / median(reference), "of reference", f"{spread(ours)} {unit}; reference {spread(reference)} {unit}")

@@ -189,7 +189,7 @@ class SecureCluster(Cluster):
         return ["bash", "-ec", ETCDCTL_VARIABLES + 'exec etcdctl "$@"', "bash", *arguments]
 
     def run_block(self, machine: Machine, commands: str, **variables: str) -> str:
-        """Runs commands of docs/runbooks.md on a machine."""
+        """Runs commands of the manual on a machine."""
         # etcdctl's default timeouts are too short for a busy machine.
         variables |= {"ETCDCTL_COMMAND_TIMEOUT": "30s", "ETCDCTL_DIAL_TIMEOUT": "10s"}
         return run(*machine.command("bash", "-ec", ETCDCTL_VARIABLES + commands), code=0, text="", timeout=PATIENCE_SECONDS, **variables)

@@ -14,7 +14,6 @@ from moto.kms.models import kms_backends
 from moto.s3.models import s3_backends
 from werkzeug import Client, Request, Response
 
-import runbooks
 from server import MOTO, aws_cli_settings, listen, serve, service_of
 from support import ROOT, run, write
 
@@ -138,11 +137,6 @@ def correct_moto(action: str, request: Request, answer: Response) -> None:
     elif request.data.startswith(b"<CreateBucketConfiguration"):  # moto drops the tags of a new bucket
         tags = {tag.findtext("{*}Key", ""): tag.findtext("{*}Value", "") for tag in ElementTree.fromstring(request.data).findall(".//{*}Tag")}
         s3_backends[ACCOUNT]["aws"].put_bucket_tagging(request.path.strip("/"), tags)
-
-
-def documented(section: str, part: str) -> str:
-    (commands,) = (block for block in runbooks.sections(ROOT / "docs/terraform.md")[section] if part in block)
-    return commands
 
 
 class Workspace:

@@ -60,6 +60,7 @@ class ScratchRoot:
         self.files.chmod(0o755)
         run("cp", "-a", "/dev/null", "/dev/zero", "/dev/random", "/dev/urandom", "/dev/fd", "/dev/stdin", self.files / "dev")
         copied = [sources / name for name in ("scripts", "docs", "pom.xml", "LICENSE", "NOTICE", "application.conf", "Containerfile")]
+        copied += [sources / name for name in ("monitoring", "CHANGELOG.md", "SECURITY.md") if (sources / name).exists()]  # The first releases lack some.
         run("cp", "-a", *copied, self.files / "sources")
         shutil.copytree(sources / "src/main/packaging", self.files / "sources/src/main/packaging")
         self.write("/sources/target/etcd-aws.jar", "")

@@ -1,4 +1,4 @@
-"""Runs the commands of docs/backup-copy.md. No emulator replicates, so they end with the requests to S3."""
+"""Runs the commands for a copy in docs/backup/backups.md. No emulator replicates, so they end with the requests to S3."""
 
 from typing import Any
 
@@ -14,7 +14,7 @@ from support import ROOT, SCRIPTS, run
 pytestmark = pytest.mark.suite(name="deploy-scripts")
 
 COPY_KEY = f"arn:aws:kms:eu-west-1:{ACCOUNT}:key/copy"
-PAGE = runbooks.sections(ROOT / "docs/backup-copy.md")
+PAGE = runbooks.sections(ROOT / "docs/backup/backups.md")
 
 
 class CopyCommandsTest(OperatorTest):
@@ -24,7 +24,7 @@ class CopyCommandsTest(OperatorTest):
 
     def test_oneStackMakesTheBucketAndOneParameterCopiesToIt(self) -> None:
         self.deploy_stack("etcd-peers")
-        create, turn_on = PAGE["Set it up"]
+        create, turn_on = PAGE["Copy to another region"]
         bucket, rest = self.follow(create).split("\nCopyBucket\t")[1].split("\n", 1)
         self.assertIn("CopyKmsKey\t", rest)
         self.assertIn("a@example.com. Confirm the subscription", rest)
@@ -37,10 +37,10 @@ class CopyCommandsTest(OperatorTest):
         self.assertIn(bucket, self.buckets())
 
     def test_theUpgradeStepGivesAnExistingCopyItsKey(self) -> None:
-        before = self.follow(PAGE["Set it up"][0].replace("--parameter WithKmsKey=yes", ""))
+        before = self.follow(PAGE["Copy to another region"][0].replace("--parameter WithKmsKey=yes", ""))
         self.assertNotIn("CopyKmsKey\t", before)
         (bucket,) = self.buckets()
-        (step,) = runbooks.sections(ROOT / "docs/upgrade-notes.md")["The backup's KMS key"]
+        step = runbooks.block("Encrypt the backup of a stack", "WithKmsKey")
         self.assertIn("CopyKmsKey\t", self.follow(step))
         self.assertEqual([bucket], self.buckets())
 

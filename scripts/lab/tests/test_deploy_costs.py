@@ -17,7 +17,7 @@ class CostsTest(unittest.TestCase):
     def test_theManualCountsEachPartOfAnUpload(self) -> None:
         (mib,) = re.findall(r"PART_BYTES = (\d+) \* 1024 \* 1024", (ROOT / "src/main/java/io/etcdaws/backup/store/S3Upload.java").read_text())
         requests = math.ceil(SNAPSHOT_BYTES / (int(mib) << 20)) + 2  # to begin and to complete it
-        section = (ROOT / "docs/requirements.md").read_text().split("## What S3 costs")[1]
+        section = (ROOT / "docs/reference/figures.md").read_text().split("## What S3 costs")[1]
         self.assertIn(f"parts of {mib} MiB", section)
         rows = re.findall(r"(?m)^\|[^|]+\| (?:about )?([\d,]+) \|.*\| \$([\d.]+) \|$", section)
         self.assertEqual(3, len(rows))

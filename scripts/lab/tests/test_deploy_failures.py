@@ -20,7 +20,7 @@ CONSOLE = f"[    1.000000] booting\r\n[   31.415926] cloud-init[1500]: {REASON}\
 class FailureTest(OperatorTest):
     def test_theCommandsOfTheManualShowAFirstBootThatFailedHoursAgo(self) -> None:
         logs = self.client("logs")
-        for page, group in (("install-node.md", "/etcd-aws/STACK/STACK-ID"), ("terraform.md", "/etcd-aws/etcd")):
+        for page, group in (("install/cloudformation.md", "/etcd-aws/STACK/STACK-ID"), ("install/terraform.md", "/etcd-aws/etcd")):
             logs.create_log_group(logGroupName=group)
             logs.create_log_stream(logGroupName=group, logStreamName="setup/i-1")
             logs.put_log_events(logGroupName=group, logStreamName="setup/i-1", logEvents=[{"timestamp": int(time.time() - 5 * 3600) * 1000, "message": REASON}])
@@ -120,7 +120,7 @@ class StatusTest(OperatorTest):
         answers |= dict.fromkeys(UPDATABLE, "--change-set-type UPDATE")
         answers |= dict.fromkeys(("REVIEW_IN_PROGRESS", "ROLLBACK_COMPLETE"), "--change-set-type CREATE")
         answers |= dict.fromkeys(("CREATE_FAILED", "ROLLBACK_FAILED", "DELETE_FAILED"), "scripts/destroy etcd")
-        answers |= {"UPDATE_FAILED": "rollback-stack", "UPDATE_ROLLBACK_FAILED": "docs/runbooks.md", "IMPORT_ROLLBACK_FAILED": "See its events"}
+        answers |= {"UPDATE_FAILED": "rollback-stack", "UPDATE_ROLLBACK_FAILED": "docs/operate/runbooks.md", "IMPORT_ROLLBACK_FAILED": "See its events"}
         self.assertEqual(statuses, answers.keys())
         self.stub("aws", f'if [[ $2 == create-change-set ]]; then echo "$*" >&2; exit 1; fi\n{(self.directory / "aws").read_text()}')
         template = write(self.directory / "template.yaml", "Resources: {}\n")

@@ -28,7 +28,7 @@ BUCKET = r"etcd-aws-123456789012-us-east-1-[0-9a-f]{8}"
 def copy_sources(target: Path) -> Path:
     for name in ("scripts", "cloudformation", "terraform", "docs", "monitoring"):
         shutil.copytree(ROOT / name, target / name, symlinks=True, ignore=shutil.ignore_patterns("__pycache__", ".terraform", "*.tar.gz"))
-    for name in ("README.md", "SECURITY.md", "application.conf", "LICENSE", "NOTICE"):
+    for name in ("README.md", "CHANGELOG.md", "SECURITY.md", "application.conf", "LICENSE", "NOTICE"):
         shutil.copy(ROOT / name, target)
     return target
 

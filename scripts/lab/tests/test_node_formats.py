@@ -124,7 +124,7 @@ class FirstFormatTest(NodeTest):
         self.assertIn("nothing to change", root.run("etcd-aws setup --again"))
 
     def test_theUpgradeStepFindsTheCallsOfDeletedScriptsUntilSetupHasReplacedThem(self) -> None:
-        search = block("Nodes that 0.1.0 has set up", "systemctl cat")
+        search = block("Units that call old scripts", "systemctl cat")
         drop_in = "etcd.service.d/etcd-aws-restrict.conf"
         for commit, calls in (("eee2aa00", ["etcd-place", "/etcd-aws-metrics"]), ("fb450a68", ["/etcd-aws-certificates restrict"])):
             with self.subTest(commit):

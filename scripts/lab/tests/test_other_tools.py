@@ -14,7 +14,7 @@ from support import LAUNCHER, LAUNCHER_SETTINGS, ROOT, DirectoryTest, run, write
 pytestmark = [pytest.mark.suite(name="other-tools"), pytest.mark.deploy_tools]
 
 LINTERS = Path(os.environ["WORKFLOW_LINTERS"])
-KUBERNETES_PAGE = ROOT / "docs/kubernetes.md"
+KUBERNETES_PAGE = ROOT / "docs/connect/kubernetes.md"
 # Without it, kubeadm looks for the address of the machine.
 KUBEADM_NODE = {"apiVersion": "kubeadm.k8s.io/v1beta4", "kind": "InitConfiguration", "localAPIEndpoint": {"advertiseAddress": "192.0.2.1"}}
 
@@ -62,7 +62,7 @@ class KubeadmTest(DirectoryTest):
 
         options = dict(word.split("=") for word in documented.split())
         self.assertTrue(pod["hostNetwork"], "the proxy listens on the loopback address of the machine")
-        self.assertIn(f"`{options['--etcd-servers'].removeprefix('https://')}`", (ROOT / "docs/clients.md").read_text())
+        self.assertIn(f"`{options['--etcd-servers'].removeprefix('https://')}`", (ROOT / "docs/connect/clients.md").read_text())
         # A proxy gets these files, see test_proxy_machines.py. A mounted file would not show a renewal, but a mounted directory does.
         pki = "/etc/etcd-aws/pki"
         self.assertEqual([f"{pki}/ca.pem", f"{pki}/client.pem", f"{pki}/client.pem"], [options[f"--etcd-{kind}file"] for kind in ("ca", "cert", "key")])

@@ -8,8 +8,9 @@ from pathlib import Path
 
 import pytest
 
+import runbooks
 from emulators.scratch_root import MEMORY, ScratchRoot
-from support import JAR, SCRIPTS, run, sha256, write
+from support import JAR, ROOT, SCRIPTS, run, sha256, write
 
 pytestmark = [pytest.mark.suite(name="node-scripts"), pytest.mark.jar, pytest.mark.root]
 
@@ -46,6 +47,14 @@ class PackageTest(unittest.TestCase):
         self.assertIn("/opt/etcd-aws/etcd-aws.jar", of_deb)
         self.assertCountEqual(of_deb, of_rpm)
         self.assertEqual("noarch linux", root.run("rpm --checksig --quiet /packages/*.rpm; rpm -qp --queryformat '%{ARCH} %{OS}' /packages/*.rpm"))
+
+    def test_theWholeManualIsInstalledAndNoneOfItsLinksIsDead(self) -> None:
+        unpacked = self.directory / "unpacked"
+        run("dpkg-deb", "--extract", *self.directory.glob("packages/*.deb"), unpacked)
+        installed = unpacked / "opt/etcd-aws"
+        expected = {*(str(page.relative_to(ROOT)) for page in runbooks.MANUAL), "docs/README.md", "SECURITY.md", "application.conf", "monitoring/alerts.yaml"}
+        self.assertEqual([], [name for name in expected if not (installed / name).is_file()])
+        self.assertEqual([], [link for page in installed.rglob("*.md") for link in runbooks.broken_links(page, installed)])
 
     def test_anotherEnvironmentGivesTheSameFiles(self) -> None:
         self.pack("again", TZ="Asia/Tokyo", TMPDIR=str(MEMORY), DEBVERSION="9", DEBFULLNAME="Name", DEBEMAIL="name@example.com")

@@ -30,8 +30,8 @@ class PatroniTest(unittest.TestCase):
         cls.proxy.run("install", "-m", "644", "/etc/etcd-aws/pki/ca.pem", "/etc/patroni/ca.pem")
 
     def settings(self, failsafe=True):
-        """Those of docs/clients.md. Patroni has the proxy's network, and sees its files below their root."""
-        (example,) = re.findall(r"(?s)```yaml\n(scope:.*?)```", (ROOT / "docs/clients.md").read_text())
+        """Those of docs/connect/clients.md. Patroni has the proxy's network, and sees its files below their root."""
+        (example,) = re.findall(r"(?s)```yaml\n(scope:.*?)```", (ROOT / "docs/connect/clients.md").read_text())
         settings = yaml.safe_load(example.replace("PASSWORD", "secret").replace(" /etc/", f" {self.proxy.root}/etc/"))
         if not failsafe:
             del settings["bootstrap"]["dcs"]["failsafe_mode"]

@@ -97,7 +97,7 @@ class HealthyClusterTest(SharedClusterTest):
         self.assertNotIn("proves nothing", told)  # plan reads the data directory that the unit names
 
     def test_oneCommandWritesADebugLog(self) -> None:
-        (command,) = re.findall(r"`(ETCD_AWS_LOG_LEVEL=debug .*)`", (ROOT / "docs/operations.md").read_text())
+        (command,) = re.findall(r"`(ETCD_AWS_LOG_LEVEL=debug .*)`", (ROOT / "docs/operate/monitoring.md").read_text())
         self.assertIn("DEBUG", self.node.run("sh", "-c", f"{command} 2>&1"))
 
     def test_allUnitsAreValid(self) -> None:

@@ -37,7 +37,7 @@ def store_in(cloud: Cloud) -> Iterator[None]:
 
 class OwnKeyTest(unittest.TestCase):
     def test_theStoreGetsTheKeyOfItsProfileAndAwsThatOfTheRole(self) -> None:
-        (commands,) = sections(ROOT / "docs/snapshots.md")["An S3-compatible store"]
+        (commands,) = sections(ROOT / "docs/backup/backups.md")["An S3-compatible store"]
         refusals: list[bool] = []
 
         def refuse_key_of_store(request: Request) -> Any:

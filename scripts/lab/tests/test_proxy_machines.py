@@ -114,7 +114,7 @@ class ServingProxyTest(SharedClusterTest):
         await_state(proxy, "etcd-gateway", "active")
         proxy.run("rm", broken)
 
-        self.assertIn(MOVE, (ROOT / "docs/upgrade-notes.md").read_text())
+        self.assertIn(MOVE, (ROOT / "docs/operate/upgrades.md").read_text())
         proxy.run(*MOVE.split())
         self.assertEqual(["active", "inactive", "inactive"], proxy.run("systemctl", "is-active", UNIT, "etcd-gateway", "etcd-gateway-restart.path").split())
         await_clients_at(proxy, self.nodes)

@@ -1,4 +1,4 @@
-"""Revokes users, and replaces an expired authority, with the commands of docs/runbooks.md."""
+"""Revokes users, and replaces an expired authority, with the commands of docs/connect/tls.md."""
 
 import re
 

@@ -1,4 +1,4 @@
-"""Downgrades etcd with the commands of docs/upgrades.md, on three machines in periodic mode with a backup."""
+"""Downgrades etcd with the commands of docs/operate/upgrades.md, on three machines in periodic mode with a backup."""
 
 import unittest
 

@@ -1,4 +1,4 @@
-"""Recovers from lost quorum and lost data with the commands of docs/runbooks.md."""
+"""Recovers from lost quorum and lost data with the commands of the runbooks."""
 
 import unittest
 

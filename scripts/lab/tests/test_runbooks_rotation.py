@@ -1,4 +1,4 @@
-"""Rotates, revokes and renews certificates with the commands of docs/runbooks.md, on machines in one-shot mode."""
+"""Rotates, revokes and renews certificates with the commands of docs/connect/tls.md, on machines in one-shot mode."""
 
 import unittest
 

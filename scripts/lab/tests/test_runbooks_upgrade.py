@@ -1,4 +1,4 @@
-"""Upgrades etcd with the commands of docs/upgrades.md, on machines in one-shot mode."""
+"""Upgrades etcd with the commands of docs/operate/upgrades.md, on machines in one-shot mode."""
 
 import unittest
 from pathlib import Path

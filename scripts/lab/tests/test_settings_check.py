@@ -20,7 +20,7 @@ from support import (
 
 pytestmark = [pytest.mark.suite(name="deploy-scripts"), pytest.mark.jar]
 
-(EXAMPLE,) = re.findall(r"Settings='(.*)'", runbooks.sections(ROOT / "docs/configuration.md")["With the templates"][0])
+(EXAMPLE,) = re.findall(r"Settings='(.*)'", runbooks.sections(ROOT / "docs/operate/configuration.md")["With the templates"][0])
 
 
 def etcd(version: str) -> str:

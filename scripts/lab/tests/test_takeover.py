@@ -1,4 +1,4 @@
-"""Runs docs/take-over.md on machines on which an operator has started etcd, without etcd-aws."""
+"""Runs docs/install/take-over.md on machines on which an operator has started etcd, without etcd-aws."""
 
 import os
 import signal

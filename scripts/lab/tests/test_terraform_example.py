@@ -1,4 +1,4 @@
-"""Follows docs/terraform.md with the real OpenTofu against moto: from a clone to a cluster, through its updates, to its end."""
+"""Follows docs/install/terraform.md with the real OpenTofu against moto: from a clone to a cluster, through its updates, to its end."""
 
 import contextlib
 import json
@@ -10,7 +10,8 @@ from moto.ec2.models import ec2_backends
 from moto.s3.models import s3_backends
 from moto.ssm.models import ssm_backends
 
-from emulators.opentofu import EXAMPLE, REGION, ProviderAws, Workspace, documented
+from emulators.opentofu import EXAMPLE, REGION, ProviderAws, Workspace
+from runbooks import block
 from support import DirectoryTest, sha256, write
 from test_scripts import ETCD_ARCHIVE, archive
 
@@ -55,7 +56,7 @@ class ExampleTest(DirectoryTest):
 
         self.aws.plan = "FREE"
         write(downloads / "SHA256SUMS", f"{checksum}  {ETCD_ARCHIVE}\n{'0' * 64}  other.tar.gz\n")
-        commands = documented("Try the example", "tofu apply").replace("./prepare", self.prepare)
+        commands = block("Try the example", "tofu apply").replace("./prepare", self.prepare)
         said = self.example.shell(f"cd ../../..; mvn() {{ :; }}\n{commands}", text="yes\n")
         self.assertRegex(said, r'connect = "aws ssm start-session --region us-east-1 --target i-')
         self.assertEqual("t3.small", self.example.resource("module.etcd.aws_launch_template.members")["instance_type"])
@@ -96,7 +97,7 @@ class ExampleTest(DirectoryTest):
         write(self.example.directory / "tags_override.tf", 'module "etcd" {\n  tags = { Team = "storage" }\n}\n')
         write(self.example.directory / "terraform.tfvars", 'alarm_email = "ops@example.com"\ninstance_type = "m7i-flex.large"\n')
         self.aws.actions.clear()
-        self.example.shell(f"{self.prepare}\n{documented('Patch the operating system', '-replace')}", text="yes\n")
+        self.example.shell(f"{self.prepare}\n{block('Patch the operating system', '-replace')}", text="yes\n")
         self.assertEqual(newer_image, self.example.resource("module.etcd.aws_launch_template.members")["image_id"])
         self.assertEqual("m7i-flex.large", self.example.resource("module.etcd.aws_launch_template.members")["instance_type"])
         (refresh,) = self.aws.refreshes
@@ -127,12 +128,12 @@ class ExampleTest(DirectoryTest):
         (self.example.directory / "empty.tf").unlink()
 
     def destroy(self) -> None:
-        self.example.shell(documented("Destroy the cluster", "tofu apply"), text="yes\n")
+        self.example.shell(block("Destroy the cluster", "tofu apply"), text="yes\n")
         bucket, key = self.example.backup_bucket(), self.example.output("backup_kms_key_arn")
         self.assertIn(key, self.example.shell(f"aws s3api get-bucket-encryption --bucket {bucket}"))
         s3_backends[ACCOUNT]["aws"].put_object(bucket, "etcd/last.db.gz", b"old")
         s3_backends[ACCOUNT]["aws"].put_object(bucket, "etcd/last.db.gz", b"data")
-        self.example.shell(documented("Destroy the cluster", "tofu destroy"), text="yes\n")
+        self.example.shell(block("Destroy the cluster", "tofu destroy"), text="yes\n")
         self.assertEqual({}, self.example.instances())
         self.assertEqual([], self.aws_cli("autoscaling describe-auto-scaling-groups")["AutoScalingGroups"])
         self.assertEqual([bucket], [each["Name"] for each in self.aws_cli("s3api list-buckets")["Buckets"]])
@@ -143,6 +144,6 @@ class ExampleTest(DirectoryTest):
         self.assertNotIn("false", self.example.shell(f"aws s3api get-public-access-block --bucket {bucket} --output json"))
 
         key = key.rpartition("/")[2]  # moto deletes a key only by its id
-        self.example.shell(f"BUCKET={bucket} KEY={key}\n{documented('Delete the backup', 'delete-bucket')}")
+        self.example.shell(f"BUCKET={bucket} KEY={key}\n{block('Delete the backup', 'delete-bucket')}")
         self.assertEqual([], self.aws_cli("s3api list-buckets")["Buckets"])
         self.assertEqual("PendingDeletion", self.aws_cli(f"kms describe-key --key-id {key}")["KeyMetadata"]["KeyState"])

@@ -131,7 +131,7 @@ class MachinesTest(DirectoryTest):
             self.assert_booted(account, member)
         client = account.launch_client()
         self.assert_booted(account, client)
-        (put,) = (commands for commands in runbooks.sections(ROOT / "docs/terraform.md")["Try the example"] if "etcdctl" in commands)
+        (put,) = (commands for commands in runbooks.sections(ROOT / "docs/install/terraform.md")["Try the example"] if "etcdctl" in commands)
         put = put.removeprefix("sudo ")
         wait_until(lambda: "OK" in client.try_run("bash", "-ec", put), "the client writes a key")
         listed = members[0].run("bash", "-ec", runbooks.block("Examine a node", "etcdctl-env") + "etcdctl --command-timeout=30s --dial-timeout=10s member list")

@@ -12,8 +12,9 @@ import pytest
 from moto.core import DEFAULT_ACCOUNT_ID as ACCOUNT
 from moto.s3.models import s3_backends
 
-from emulators.opentofu import EXAMPLE, ProviderAws, Workspace, documented
+from emulators.opentofu import EXAMPLE, ProviderAws, Workspace
 from emulators.user_data import INSTANCE, UserDataRun
+from runbooks import block
 from server import reset_moto
 from support import DirectoryTest, write
 from test_released_stacks import RELEASES
@@ -187,9 +188,9 @@ class UpdatesTest(DirectoryTest):
 
         # A node whose etcd has started keeps its hook.
         self.aws.refresh_status, self.aws.launching = "InProgress", {INSTANCE}
-        start = documented("If an update fails", "start-instance-refresh")
+        start = block("If an update fails", "start-instance-refresh")
         self.assertIn("InstanceRefreshInProgress", self.example.shell(start, code=255))
-        self.example.shell(documented("If an update fails", "cancel-instance-refresh") + start)
+        self.example.shell(block("If an update fails", "cancel-instance-refresh") + start)
         of_provider, by_hand = self.aws.refreshes
         for name in ("MinHealthyPercentage", "MaxHealthyPercentage", "SkipMatching"):
             self.assertEqual(of_provider[f"Preferences.{name}"], by_hand[f"Preferences.{name}"])
@@ -204,14 +205,14 @@ class UpdatesTest(DirectoryTest):
 
         self.example.shell(f"tofu taint {GROUP}")  # as an apply does that has waited for the restore in vain
         self.assert_refused("-refresh=false")
-        self.example.shell(documented("If the group was deleted", "untaint"))
+        self.example.shell(block("If the group was deleted", "untaint"))
 
     def delete_bucket(self) -> None:
         s3_backends[ACCOUNT]["aws"].delete_bucket(self.released_bucket)
         (self.example.directory / "upgrade.auto.tfvars").unlink()
         self.assert_refused("")
         self.aws.actions.clear()
-        self.example.shell(documented("If the bucket was deleted", "baseline"), text="yes\n")
+        self.example.shell(block("If the bucket was deleted", "baseline"), text="yes\n")
         self.assertNotIn("autoscaling:DeleteAutoScalingGroup", self.aws.actions)
         self.assertIn(self.example.backup_bucket(), s3_backends[ACCOUNT]["aws"].buckets)
 

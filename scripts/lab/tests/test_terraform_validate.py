@@ -98,7 +98,7 @@ class ValidateTest(DirectoryTest):
         self.assertNotIn("AlarmEmail", self.root.shell("tofu plan"))  # The template refuses that value.
 
     def test_theSnippetOfTheManualPlansACluster(self) -> None:
-        self.assertEqual(["create"], self.plan_snippet("docs/terraform.md")["module.etcd.aws_autoscaling_group.members"])
+        self.assertEqual(["create"], self.plan_snippet("docs/install/terraform.md")["module.etcd.aws_autoscaling_group.members"])
 
     def test_wrongValuesAreRefusedInThePlan(self) -> None:
         for cases in (WRONG, UNFIT):

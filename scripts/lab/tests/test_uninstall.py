@@ -1,4 +1,4 @@
-"""Removes etcd-aws from the machines of a cluster with the commands of docs/install-node.md."""
+"""Removes etcd-aws from the machines of a cluster with the commands of docs/install/own-group.md."""
 
 import unittest
 

@@ -1,4 +1,4 @@
-"""Replaces the Java beside the launcher with the commands of docs/upgrades.md. systemctl is a stand-in."""
+"""Replaces the Java beside the launcher with the commands of docs/operate/upgrades.md. systemctl is a stand-in."""
 
 import os
 import shutil

@@ -1,4 +1,4 @@
-"""Upgrades machines that scripts/install of eee2aa00 has set up, as the upgrade notes say."""
+"""Upgrades machines that scripts/install of eee2aa00 has set up, as docs/operate/upgrades.md says."""
 
 import json
 import os
@@ -24,7 +24,7 @@ MAKE_CERTIFICATES = """for name in ca client; do openssl ecparam -name prime256v
 WRITE = """until [[ -e /root/enough ]]; do
     key=writes/$EPOCHREALTIME; if etcdctl --endpoints=$1 put $key "" &>/dev/null; then echo $key; fi; sleep 0.3
     done"""
-OLD_CALLS = block("Nodes that 0.1.0 has set up", "systemctl cat").strip() + " || true"
+OLD_CALLS = block("Units that call old scripts", "systemctl cat").strip() + " || true"
 INSTALL = "; ".join(line.partition("#")[0].replace("apt ", "apt -y ") for line in block("With a bundle", "tar").splitlines() if not line.startswith("dnf"))
 ROLES = ("member", "once", "member")
 

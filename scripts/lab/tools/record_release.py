@@ -24,7 +24,6 @@ DEPLOYMENT = (
     "scripts/destroy",
     "scripts/operator/deploy.d/*",
 )
-TABLE = ROOT / "docs/upgrade-notes.md"
 # The recorded ids of members and clusters follow from the addresses 127.150.0.0/16.
 NETWORK = ("-Dlab.network=149", "-Dlab.fork=1")
 
@@ -44,14 +43,6 @@ def new_release(name: str) -> Release:
     if changed := git("diff", "--name-only", commit, "--", *PROGRAM) or git("ls-files", "--others", "--exclude-standard", "--", *PROGRAM):
         sys.exit(f"record-release: the program has changed since {commit}, for example in {changed.splitlines()[0]}. Run this on a branch from {commit}")
     return Release(version, commit)
-
-
-def table_with(release: Release) -> str:
-    """The manual of a release cannot know its commit, so its row has an empty cell."""
-    table, rows = re.subn(rf"(?m)^(\| \[?{re.escape(release.version)}\b[^|]*\|) +\|", rf"\1 {release.commit} |", TABLE.read_text())
-    if rows != 1:
-        sys.exit(f"record-release: the table of releases in {TABLE} needs one row for {release.version} without a commit")
-    return table
 
 
 def capture_deployment(built: Path, folder: Path) -> None:
@@ -75,19 +66,17 @@ def capture_with_java(built: Path, folder: Path, archive: Path) -> None:
         sys.exit("record-release: Maven has failed, for the reason above. Nothing was recorded")
 
 
-def add(release: Release, folder: Path, table: str) -> None:
+def add(release: Release, folder: Path) -> None:
     earlier = releases.each()
     shutil.copytree(folder, release.files)
     released_files.drop_interface(earlier[-1].files, [each.files for each in (*earlier, release)])
     shutil.copytree(ROOT / "target/interface", releases.RELEASED / "interface", dirs_exist_ok=True)
     with releases.LIST.open("a") as listed:
         print(release.version, release.commit, file=listed)
-    TABLE.write_text(table)
 
 
 def main(name: str) -> None:
     release = new_release(name)
-    table = table_with(release)
     if os.geteuid() != 0:
         sys.exit("record-release: the files of a node are made in a scratch root. Run this as root")
     built = release.built()
@@ -96,7 +85,7 @@ def main(name: str) -> None:
         capture_deployment(built, folder / "deployment")
         capture_node(built, folder / "node")
         capture_with_java(built, folder, Path(work, "archive"))
-        add(release, folder, table)
+        add(release, folder)
     print(f"Recorded {release.version} ({release.commit}). Run scripts/test, and commit the changes")
 
 

@@ -133,7 +133,7 @@ what_stays() { # GROUP
 what_stays_of_copy() {
     local bucket key
     bucket=$(beside "$name" CopyBucket) key=$(beside "$name" CopyKey)
-    if [[ -n $bucket ]]; then echo "  - the bucket $bucket, \$$S3_GB_MONTH a month for each GB. See \"Remove the copy\" in docs/backup-copy.md"; fi
+    if [[ -n $bucket ]]; then echo "  - the bucket $bucket, \$$S3_GB_MONTH a month for each GB. See \"Remove the copy\" in docs/backup/backups.md"; fi
     if [[ -n $key ]]; then echo "  - the KMS key $key, \$1 a month. The copy cannot be read without it"; fi
 }
 

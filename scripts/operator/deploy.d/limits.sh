@@ -2,7 +2,7 @@
 # The part of deploy that checks whether the account can launch the instances, and whether they are large enough.
 # shellcheck disable=SC2034,SC2154 # deploy sources this file, and its parts share variables
 
-# A member needs this, plus the size of its database. docs/performance.md has the measurement.
+# A member needs this, plus the size of its database. docs/reference/figures.md has the measurement.
 readonly LEAST_MEMORY_MIB=2048
 # Up to the default quota, too little memory for a full database is only a warning, so that a trial can use small instances.
 readonly TRIAL_QUOTA_GIB=2
@@ -44,7 +44,7 @@ check_free_plan() {
     [[ $plan == FREE ]] || return 0
     [[ $credits == [0-9]* ]] || credits=""
     if [[ $end == ????-??-??* ]]; then end="on ${end:0:10}"; else end="when the plan ends"; fi
-    echo "warning: the account is on the free plan. AWS closes it when its credits${credits:+ of \$$credits} are used up, or $end. The cluster and its backups are then lost. Upgrade to the paid plan, or keep a copy in another account (docs/backup-copy.md)"
+    echo "warning: the account is on the free plan. AWS closes it when its credits${credits:+ of \$$credits} are used up, or $end. The cluster and its backups are then lost. Upgrade to the paid plan, or keep a copy in another account (docs/backup/backups.md#copy-to-another-region)"
     if changes_instance_type; then choose_free_type; fi
 }
 

@@ -23,7 +23,7 @@ leader_reports() { # GROUP
 }
 
 refuse_update() { # EVIDENCE
-    fail 1 "refused: $1. Without quorum, the update and its rollback fail. See \"Quorum lost\" in docs/runbooks.md, or add --skip-quorum-check; nothing was changed"
+    fail 1 "refused: $1. Without quorum, the update and its rollback fail. See \"Quorum lost\" in docs/operate/runbooks.md, or add --skip-quorum-check; nothing was changed"
 }
 
 cannot_check_quorum() { # CAUSE

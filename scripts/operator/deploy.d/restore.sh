@@ -113,5 +113,5 @@ show_what_clients_need() {
     if [[ $(value Tls) != no ]]; then echo "  - new certificates, from this stack's secret for clients: it has a new certificate authority"; fi
     echo "  - the new addresses, and this stack's security group for clients"
     echo "  - to read all keys again if they watch: etcd tells them that their revision was compacted"
-    echo "If the old cluster may still run, keep all clients away from it. See docs/new-stack.md"
+    echo "If the old cluster may still run, keep all clients away from it. See docs/backup/restore.md#a-new-stack-from-a-backup"
 }

@@ -63,7 +63,7 @@ pause_for_release() {
             --lifecycle-hook-name etcd-aws-terminate --lifecycle-action-result CONTINUE; then
             echo "released $typed"
         else
-            echo "cannot release $typed, for the reason above. See \"The last snapshot\" in docs/lifecycle.md"
+            echo "cannot release $typed, for the reason above. See \"The last snapshot\" in docs/start/how-it-works.md"
         fi
     else
         if [[ -n $typed ]]; then echo "released nothing. Type one of: ${!offered[*]}"; fi

@@ -122,7 +122,7 @@ apply_stack() {
     fi
     keep_group "$change_set"
     if [[ $type == UPDATE && -n $(value CopyBucket) ]] && differs CopyBucket; then
-        echo 'S3 will copy only new files. For the others, see "Copy the existing files" in docs/backup-copy.md'
+        echo 'S3 will copy only new files. For the others, see "Copy the existing files" in docs/backup/backups.md'
         # Settings came with the same template as the role that is always there.
         if [[ -z ${existing[Settings]+set}${existing[CopyBucket]:-} ]]; then
             echo "warning: this stack has no role for the copy yet, so files may fail to be copied during the update. To avoid that, update once without CopyBucket"

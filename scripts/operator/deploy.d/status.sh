@@ -35,7 +35,7 @@ next_step() { # for a stack that is not empty, and accepts no update
             echo "it may still have instances with data. Delete it with scripts/destroy $stack, and then run this command again"
             ;;
         UPDATE_FAILED) echo "roll it back with aws cloudformation rollback-stack --stack-name $stack" ;;
-        UPDATE_ROLLBACK_FAILED) echo 'do not delete it. See "The rollback of an update failed" in docs/runbooks.md' ;;
+        UPDATE_ROLLBACK_FAILED) echo 'do not delete it. See "The rollback of an update failed" in docs/operate/runbooks.md' ;;
         *) echo "deploy cannot update it. See its events: aws cloudformation describe-stack-events --stack-name $stack" ;;
     esac
 }

@@ -1,4 +1,4 @@
-# A cluster with its network, its software and one client. docs/terraform.md has the commands.
+# A cluster with its network, its software and one client. docs/install/terraform.md has the commands.
 
 terraform {
   required_providers {
@@ -33,7 +33,7 @@ variable "alarm_email" {
 }
 
 variable "earlier_backup" {
-  description = "Only for a cluster that release 0.9.0 or an earlier one has created. See docs/upgrade-notes.md."
+  description = "Only for a cluster that release 0.9.0 or an earlier one has created. See docs/operate/upgrades.md#keep-the-backup-of-the-terraform-module."
   type        = object({ bucket = string, is_copied = bool })
   default     = null
 }

@@ -22,19 +22,19 @@ locals {
     }
     CertificateDays = {
       name        = "CertificateAlarm"
-      description = "A certificate or the certificate authority expires within 21 days. After that, nodes and clients cannot connect. On the node, run \"journalctl -u etcd-aws-certificates\". See \"Rotate certificates\" in docs/runbooks.md."
+      description = "A certificate or the certificate authority expires within 21 days. After that, nodes and clients cannot connect. On the node, run \"journalctl -u etcd-aws-certificates\". See \"Rotate certificates\" in docs/connect/tls.md."
       statistic   = "Minimum", comparison = "LessThanThreshold", threshold = 21
       seconds     = 300, periods = 1, datapoints = 1, missing = "notBreaching"
     }
     DatabaseUsed = {
       name        = "DatabaseAlarm"
-      description = "etcd's database has used 85 % of its quota (database_quota_gib). When it is full, the cluster refuses all writes. Run etcd-aws usage, or see \"The database is nearly full\" in docs/alerts.md."
+      description = "etcd's database has used 85 % of its quota (database_quota_gib). When it is full, the cluster refuses all writes. Run etcd-aws usage, or see \"The database is nearly full\" in docs/operate/runbooks.md."
       statistic   = "Maximum", comparison = "GreaterThanThreshold", threshold = 85
       seconds     = 300, periods = 2, datapoints = 2, missing = "notBreaching"
     }
     DataVolumeUsed = {
       name        = "DataVolumeAlarm"
-      description = "A data volume is 80 % full. When it is full, etcd stops. See \"The data volume is nearly full\" in docs/alerts.md."
+      description = "A data volume is 80 % full. When it is full, etcd stops. See \"The data volume is nearly full\" in docs/operate/runbooks.md."
       statistic   = "Maximum", comparison = "GreaterThanThreshold", threshold = 80
       seconds     = 300, periods = 2, datapoints = 2, missing = "notBreaching"
     }
@@ -46,7 +46,7 @@ locals {
     }
     DataDiffers = {
       name        = "DataDiffersAlarm"
-      description = "The members have had different data. See \"The data of a member differs\" in docs/runbooks.md."
+      description = "The members have had different data. See \"The data of a member differs\" in docs/operate/runbooks.md."
       statistic   = "Maximum", comparison = "GreaterThanThreshold", threshold = 0
       seconds     = 60, periods = 15, datapoints = 1, missing = "notBreaching"
     }

@@ -1,4 +1,4 @@
-# The members of an etcd cluster. docs/terraform.md explains how to use this module.
+# The members of an etcd cluster. docs/install/terraform.md explains how to use this module.
 
 terraform {
   required_version = ">= 1.10"

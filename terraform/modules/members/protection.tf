@@ -63,7 +63,7 @@ resource "terraform_data" "baseline" {
         deletion_protection refuses this plan, because it replaces the cluster's group, security group, backup or secrets.
         Undo the change that causes this, such as another name or vpc_id.
         To give the cluster up, first apply deletion_protection = false without that change.
-        If you have changed nothing, see "If the plan is refused" in docs/terraform.md.
+        If you have changed nothing, see "If the plan is refused" in docs/install/terraform.md.
       TEXT
     }
   }
@@ -85,7 +85,7 @@ resource "terraform_data" "upgraded" {
       condition     = self.input != plantimestamp() || var.earlier_backup != null || endswith(aws_iam_role.node.description, local.role_remark)
       error_message = <<-TEXT
         This plan would give the cluster a new, empty backup, because the module was upgraded from 0.9.0 or earlier.
-        To keep the backup, set earlier_backup: see docs/upgrade-notes.md.
+        To keep the backup, set earlier_backup: see docs/operate/upgrades.md#keep-the-backup-of-the-terraform-module.
       TEXT
     }
   }

@@ -242,7 +242,7 @@ variable "earlier_backup" {
 
   validation {
     condition     = !try(var.earlier_backup.is_copied, false) || var.kms_key_arns.backup != null
-    error_message = "A new KMS key would stop the copy of the backup. Create a key, let your replication copy the files that it encrypts, and set kms_key_arns.backup to it. See \"With Terraform\" in docs/backup-copy.md."
+    error_message = "A new KMS key would stop the copy of the backup. Create a key, let your replication copy the files that it encrypts, and set kms_key_arns.backup to it. See \"With Terraform\" in docs/backup/backups.md."
   }
 }
 

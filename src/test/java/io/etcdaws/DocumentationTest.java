@@ -65,19 +65,21 @@ class DocumentationTest {
                 Optional.empty(),
                 Optional.empty()));
 
-        assertExplained("operations.md", found(METRIC, metrics.text(true, true)).map(name -> "`" + name + "[`{]"));
+        assertExplained(
+                "operate/monitoring.md", found(METRIC, metrics.text(true, true)).map(name -> "`" + name + "[`{]"));
     }
 
     @Test
     void explainsEveryCondition() throws IOException {
         assertExplained(
-                "alerts.md",
+                "operate/monitoring.md",
                 Stream.of(Condition.Kind.values()).map(kind -> "`" + kind.name().toLowerCase(Locale.ROOT) + "`"));
     }
 
     @Test
     void explainsEveryExitCode() throws IOException {
-        assertExplained("operations.md", Stream.of(ExitCode.values()).map(code -> "(?m)^\\| " + code.code() + " \\|"));
+        assertExplained(
+                "operate/monitoring.md", Stream.of(ExitCode.values()).map(code -> "(?m)^\\| " + code.code() + " \\|"));
     }
 
     /** A verdict is a text, so only the source lists all of them. "Serving" alone is never the final verdict. */
@@ -87,7 +89,7 @@ class DocumentationTest {
         String source = Files.readString(Path.of("src/main/java", file));
 
         assertExplained(
-                "runbooks.md",
+                "operate/runbooks.md",
                 found(VERDICT, source)
                         .filter(verdict -> !verdict.equals("Serving"))
                         .map(verdict -> "(?m)^\\| `" + Pattern.quote(verdict) + "` \\| .+ \\| .+ \\|$"));
@@ -106,7 +108,7 @@ class DocumentationTest {
     void explainsTheRulesInTheirOrder() throws IOException {
         assertEquals(
                 Stream.of(Rule.values()).map(Rule::toString).toList(),
-                found(RULE, read("rules.md")).toList());
+                found(RULE, read("reference/rules.md")).toList());
     }
 
     @Test
@@ -117,19 +119,26 @@ class DocumentationTest {
 
         assertEquals(
                 List.of(),
-                found(VARIABLE, read("configuration.md"))
+                found(VARIABLE, read("operate/configuration.md") + read("connect/tls.md"))
                         .filter(name -> !keys.contains(name))
                         .toList());
     }
 
+    /** The package has no pages for maintainers, so the index of the manual cannot lead to them. */
     @Test
-    void listsEveryPageInTheIndex() throws IOException {
-        assertExplained(
-                "README.md",
+    void listsEveryPageInTheIndexOrForContributors() throws IOException {
+        String index = read("README.md");
+        String contributing = Files.readString(Path.of("CONTRIBUTING.md"));
+
+        assertEquals(
+                List.of(),
                 filesIn(MANUAL).stream()
                         .map(file -> MANUAL.relativize(file).toString())
                         .filter(page -> page.endsWith(".md") && !page.equals("README.md"))
-                        .map(page -> Pattern.quote("](" + page + ")")));
+                        .filter(page -> !(page.startsWith("maintainers/")
+                                ? contributing.contains("](docs/" + page + ")")
+                                : index.contains("](" + page + ")")))
+                        .toList());
     }
 
     @Test
@@ -165,7 +174,7 @@ class DocumentationTest {
     @Test
     void namesAPageOnANodeAndInTheRepository() {
         assertEquals(
-                "\"Go back\" in /opt/etcd-aws/docs/take-over.md (or docs/take-over.md in the repository)",
+                "\"Go back\" in /opt/etcd-aws/docs/install/take-over.md (or docs/install/take-over.md in the repository)",
                 ManualPage.TAKE_OVER.section("Go back"));
     }
 
@@ -232,7 +241,7 @@ class DocumentationTest {
                 .results()
                 .map(it -> "`" + it.group() + "`")
                 .toList();
-        String page = Files.readString(Path.of("docs/alerts.md"));
+        String page = Files.readString(Path.of("docs/operate/monitoring.md"));
 
         assertTrue(names.containsAll(List.of("`EtcdNoQuorum`", "`NoLeaderAlarm`")), names::toString);
         assertEquals(List.of(), names.stream().filter(it -> !page.contains(it)).toList());

@@ -19,8 +19,7 @@ import java.util.stream.Stream;
 public final class V2KeyDetector {
     public static final String FINDING =
             "etcd has keys of the v2 API, which are not in the backup. A restore loses them";
-    public static final String FIX =
-            "copy them to the v3 API; see " + ManualPage.SNAPSHOTS.section("Keys of the v2 API");
+    public static final String FIX = "copy them to the v3 API; see " + ManualPage.BACKUPS.section("Keys of the v2 API");
 
     private V2KeyDetector() {}
 

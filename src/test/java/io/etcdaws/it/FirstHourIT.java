@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Types the commands of docs/first-hour.md into the sandbox, and waits for the answers that the page shows. They are in its blocks of
+ * Types the commands of docs/start/first-hour.md into the sandbox, and waits for the answers that the page shows. They are in its blocks of
  * the kind {@code text}. An answer may have other numbers, and any text in place of "…".
  */
 @Tag("first-hour")
@@ -43,7 +43,7 @@ class FirstHourIT {
 
     @Test
     void eachCommandGivesTheAnswerOnThePage() throws IOException {
-        List<String> lines = BLOCK.matcher(Files.readString(Path.of("docs/first-hour.md")))
+        List<String> lines = BLOCK.matcher(Files.readString(Path.of("docs/start/first-hour.md")))
                 .results()
                 .flatMap(block -> block.group(1).lines())
                 .toList();

@@ -85,8 +85,8 @@ class SandboxIT {
 
     @Test
     void showsAnAutomaticRecoveryWithTheCommandsOfTheManual() throws IOException {
-        String commands = Files.readString(Path.of("docs/sandbox.md"))
-                .replaceFirst("(?s).*--automatic-recovery.*?```text\n(.*?)```.*", "$1");
+        String commands = Files.readString(Path.of("docs/start/first-hour.md"))
+                .replaceFirst("(?s).*```sandbox\n(.*?)```.*", "$1");
         Path script = Files.writeString(directory.resolve("script"), commands);
 
         String told = start("--nodes", "1", "--automatic-recovery", "--script", script.toString())

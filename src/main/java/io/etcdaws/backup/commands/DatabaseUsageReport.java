@@ -94,7 +94,7 @@ record DatabaseUsageReport(DatabaseCopy copy, DatabaseContents contents, Optiona
 
     private Optional<String> compactionWarning() {
         String fix = "Set ETCD_AUTO_COMPACTION_RETENTION; see "
-                + ManualPage.ALERTS.section("The database is nearly full") + ".";
+                + ManualPage.RUNBOOKS.section("The database is nearly full") + ".";
         if (contents.compacted() == 0) {
             return Optional.of("Nothing compacts this cluster, unless it is new: it has never been compacted.\n" + fix);
         }

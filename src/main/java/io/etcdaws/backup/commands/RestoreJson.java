@@ -20,7 +20,7 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
-/** Builds the fields that {@code restore} and {@code export} print with {@code --output json}. docs/restore.md describes them. */
+/** Builds the fields that {@code restore} and {@code export} print with {@code --output json}. docs/backup/restore.md describes them. */
 final class RestoreJson {
     private record Finding(String finding, String text) {
         static Finding of(DataLoss loss) {

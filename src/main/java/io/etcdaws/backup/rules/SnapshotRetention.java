@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Finds the snapshots that docs/snapshots.md does not keep. Time is counted back from the newest one, so nothing expires while no new ones are saved. */
+/** Finds the snapshots that docs/backup/backups.md does not keep. Time is counted back from the newest one, so nothing expires while no new ones are saved. */
 public final class SnapshotRetention {
     private static final int ALWAYS_KEPT = 3;
     private static final Duration DAY = Duration.ofDays(1);

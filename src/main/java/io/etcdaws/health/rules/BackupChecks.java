@@ -53,7 +53,8 @@ record BackupChecks(HealthCheckInput input, Stored stored, FindingCollector foun
     private void unknown(FindingCollector line) {
         Fix fix = Fix.of("let this machine use the store");
         Fix toUse = bucket().map(it -> fix.then(
-                        "for the network, see " + ManualPage.NETWORKS.whole() + ". For the permissions, run",
+                        "for the network, see " + ManualPage.REQUIREMENTS.section("Networks")
+                                + ". For the permissions, run",
                         EtcdAwsCommand.iamPolicyForSnapshots(it)))
                 .orElse(fix);
         stored.problem()

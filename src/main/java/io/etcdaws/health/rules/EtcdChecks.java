@@ -182,7 +182,7 @@ record EtcdChecks(HealthCheckInput input, Observation seen, Metrics metrics, Fin
                     Kind.DATABASE_NEARLY_FULL,
                     "the database uses " + 100 * largest / quota + " % of its quota of " + ObservationText.size(quota),
                     Fix.of("see what fills it, and which step helps", EtcdAwsCommand.USAGE)
-                            .then("see " + ManualPage.ALERTS.section("The database is nearly full")));
+                            .then("see " + ManualPage.RUNBOOKS.section("The database is nearly full")));
         }
         // etcd 2 has no database. Some machines may never read the metrics, so this only warns.
         if (largest > 0 && metrics.quota().isEmpty() && !metrics.isQuotaOff()) {

@@ -26,7 +26,7 @@ import java.util.Set;
 public final class HealthChecks {
     /** A failure of AWS brings its own advice, and only some failures are about permissions. */
     public static final Fix FIX_FOR_AWS = Fix.of(
-            "correct this. For the network, see " + ManualPage.NETWORKS.whole()
+            "correct this. For the network, see " + ManualPage.REQUIREMENTS.section("Networks")
                     + ". For the permissions of a node, run",
             EtcdAwsCommand.IAM_POLICY);
 

@@ -109,7 +109,7 @@ record MachineChecks(HealthCheckInput input, Observation seen, Machine machine, 
             disk.add(
                     Kind.DISK_SLOW,
                     "more than 1 % of etcd's writes to its log took longer than 100 ms since it started",
-                    Fix.of("see " + ManualPage.ALERTS.section("The disk is slow")));
+                    Fix.of("see " + ManualPage.RUNBOOKS.section("The disk is slow")));
         } else if (machine.slowWrites().isEmpty() && seen.ownEtcd() instanceof Serving) {
             disk.add(
                     Kind.CHECK_FAILED,

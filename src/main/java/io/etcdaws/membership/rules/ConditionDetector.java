@@ -56,7 +56,7 @@ public final class ConditionDetector {
     public static final String OWN_CERTIFICATES = "/etc/etcd-aws/pki";
 
     public static final String OWN_AUTHORITY = OWN_CERTIFICATES + "/ca.pem";
-    public static final Fix ROTATE_AUTHORITY = Fix.of("follow " + ManualPage.RUNBOOKS.section("Rotate certificates"));
+    public static final Fix ROTATE_AUTHORITY = Fix.of("follow " + ManualPage.TLS.section("Rotate certificates"));
 
     private static final Duration TIME_TO_RENEW = Duration.ofDays(21);
 
@@ -107,7 +107,7 @@ public final class ConditionDetector {
     private static Fix fixOfCertificate(String file, boolean hasExpired) {
         if (file.equals(OWN_AUTHORITY)) {
             return hasExpired
-                    ? Fix.of("follow " + ManualPage.RUNBOOKS.section("The authority has expired"))
+                    ? Fix.of("follow " + ManualPage.TLS.section("The authority has expired"))
                     : ROTATE_AUTHORITY;
         }
         return file.startsWith(OWN_CERTIFICATES + "/")

@@ -47,7 +47,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Forms a new cluster (rule {@code form-new-cluster} in docs/rules.md). All nodes that see the same group write the same list and
+ * Forms a new cluster (rule {@code form-new-cluster} in docs/reference/rules.md). All nodes that see the same group write the same list and
  * token.
  *
  * <p>Limit: a node without data cannot start while AWS does not answer. {@code --force-empty-cluster} does not look for members outside the group.

@@ -43,7 +43,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Joins a cluster with quorum (rule {@code join-cluster} in docs/rules.md).
+ * Joins a cluster with quorum (rule {@code join-cluster} in docs/reference/rules.md).
  *
  * <p>Limit: nodes join one at a time. If etcd does not start on a joining node, the other new nodes wait until its learner is removed, or its voter's instance ends.
  */

@@ -42,7 +42,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Leaves the cluster before this instance terminates (rules {@code leave-cluster} and {@code leave-if-at-risk} in docs/rules.md).
+ * Leaves the cluster before this instance terminates (rules {@code leave-cluster} and {@code leave-if-at-risk} in docs/reference/rules.md).
  * Only this instance's own metadata counts.
  *
  * <p>Limit: an interrupted spot instance does not wait for its replacement. The last voter cannot leave, so its instance waits for a

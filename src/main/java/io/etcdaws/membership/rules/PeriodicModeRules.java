@@ -29,7 +29,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The rules of periodic mode for a node with a healthy member, from {@code tag-group} on in docs/rules.md. One node makes a change, see {@link ChangeTurnRules}. */
+/** The rules of periodic mode for a node with a healthy member, from {@code tag-group} on in docs/reference/rules.md. One node makes a change, see {@link ChangeTurnRules}. */
 public record PeriodicModeRules(
         Member own, ClusterView view, Observation observation, DecisionPolicy policy, Periodic periodic) {
     /** Returns the rules for this node, or empty unless periodic mode has settled and this node's member is healthy. */

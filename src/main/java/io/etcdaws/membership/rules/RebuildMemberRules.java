@@ -40,7 +40,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Removes this node's member if its data is proven to be bad (rule {@code rebuild-member} in docs/rules.md). The rules for a removed
+ * Removes this node's member if its data is proven to be bad (rule {@code rebuild-member} in docs/reference/rules.md). The rules for a removed
  * member then set the data aside, and join again.
  *
  * <p>If the member must stay, the later rules decide as for good data. It may be the only copy, so etcd starts with it, unless its log is too short (see {@link ShortWalRules}).

@@ -29,7 +29,7 @@ import java.util.Optional;
 
 /**
  * Decides what each node does while one node restores a snapshot, so that the old cluster never comes back beside the restored one.
- * docs/restore.md has the steps, and {@code RestoringNodeRules} has the part of the restoring node.
+ * docs/backup/restore.md has the steps, and {@code RestoringNodeRules} has the part of the restoring node.
  *
  * <p>Two restores cannot both finish, because a restoring node never confirms another restore.
  *

@@ -29,7 +29,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Keeps an etcd down whose cluster is not the group's (rule {@code refuse-second-cluster} in docs/rules.md). Its data stays where it
+ * Keeps an etcd down whose cluster is not the group's (rule {@code refuse-second-cluster} in docs/reference/rules.md). Its data stays where it
  * is.
  *
  * <p>Disputed data starts only on proof. Data is disputed if the tag names another cluster, if it has etcd's default ids in a group of several, or

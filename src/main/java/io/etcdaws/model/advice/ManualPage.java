@@ -4,22 +4,27 @@ import java.util.Locale;
 
 /** A page of the manual that messages name. Only the package installs the manual, so each reference also names the page in the repository. */
 public enum ManualPage {
-    ALERTS,
-    INSTALL_NODE,
-    KUBERNETES,
-    NETWORKS,
-    REQUIREMENTS,
-    RESTORE,
-    RUNBOOKS,
-    SNAPSHOTS,
-    TAKE_OVER,
-    TLS,
-    UPGRADES;
+    BACKUPS("backup"),
+    OWN_GROUP("install"),
+    REQUIREMENTS("start"),
+    RESTORE("backup"),
+    RUNBOOKS("operate"),
+    TAKE_OVER("install"),
+    TLS("connect"),
+    UNDO("backup"),
+    UPGRADES("operate");
 
     private static final String INSTALLED = "/opt/etcd-aws/docs";
 
+    private final String folder;
+
+    ManualPage(String folder) {
+        this.folder = folder;
+    }
+
+    /** The path below the manual's directory. */
     public String fileName() {
-        return name().toLowerCase(Locale.ROOT).replace('_', '-') + ".md";
+        return folder + "/" + name().toLowerCase(Locale.ROOT).replace('_', '-') + ".md";
     }
 
     /** Names the whole page, for example after "see". */

@@ -64,7 +64,7 @@ public record Condition(Kind kind, Optional<String> subject, Problem problem, Ra
         WARNING
     }
 
-    /** The kinds of all findings. Their names are stable, and docs/alerts.md explains each of them. */
+    /** The kinds of all findings. Their names are stable, and docs/operate/monitoring.md explains each of them. */
     public enum Kind {
         NO_QUORUM(HealthCheckName.CLUSTER, Source.ANY_PROCESS, Rank.FAULT),
         ETCD_HANGS(HealthCheckName.CLUSTER, Source.ANY_PROCESS, Rank.FAULT),

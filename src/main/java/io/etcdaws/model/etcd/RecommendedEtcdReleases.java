@@ -2,7 +2,7 @@ package io.etcdaws.model.etcd;
 
 import java.util.List;
 
-/** The releases of etcd that every message recommends. They have each fix of their minor version that docs/requirements.md lists. */
+/** The releases of etcd that every message recommends. They have each fix of their minor version that docs/start/requirements.md lists. */
 public final class RecommendedEtcdReleases {
     /** The first such release of each minor version, the oldest first. */
     private static final List<String> FIRST = List.of("3.5.37", "3.6.18", "3.7.5");

@@ -43,7 +43,7 @@ public record AuthorityIssuer(CertificateAuthority authority, Instant now) {
             TlsSourceReader.refuse(X509Codec.expiredOn(authority.members().text(), now)
                     .map(end -> ProblemText.unchanged("the authority expired on " + end)
                             .plus(". If this machine's clock is right, follow "
-                                    + ManualPage.RUNBOOKS.section("The authority has expired"))));
+                                    + ManualPage.TLS.section("The authority has expired"))));
         }
     }
 

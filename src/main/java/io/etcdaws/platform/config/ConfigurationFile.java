@@ -23,7 +23,7 @@ import java.nio.file.Path;
 import java.util.Collection;
 import java.util.regex.Pattern;
 
-/** Reads the file of {@code --config} and its includes, within the limits in docs/maintainers/formats.md. The library has no limits. */
+/** Reads the file of {@code --config} and its includes, within the limits in docs/reference/limits.md. The library has no limits. */
 final class ConfigurationFile {
     private static final int DEEPEST = 50;
 

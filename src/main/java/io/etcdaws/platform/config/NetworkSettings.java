@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the proxies from Java's properties and the usual variables; docs/networks.md explains them. They are no keys of the
+ * Reads the proxies from Java's properties and the usual variables; docs/start/requirements.md explains them. They are no keys of the
  * configuration, because messages show the values of keys, and these may contain a password.
  */
 record NetworkSettings(Map<String, String> environment, Properties properties) {

@@ -6,7 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Reads a whole file up to a limit, so that a wrong or endless one cannot fill the memory. See docs/maintainers/formats.md. */
+/** Reads a whole file up to a limit, so that a wrong or endless one cannot fill the memory. See docs/reference/limits.md. */
 public final class SizeLimitedReader {
     public static final int KIB = 1024;
     public static final int MIB = 1024 * KIB;

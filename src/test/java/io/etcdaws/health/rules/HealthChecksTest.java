@@ -411,7 +411,7 @@ class HealthChecksTest {
         assertEquals(
                 remarked,
                 Diagnoses.textOf(HealthCheckName.VERSIONS, diagnosis)
-                        .contains("\"etcd versions\" in /opt/etcd-aws/docs/upgrades.md"),
+                        .contains("\"etcd versions\" in /opt/etcd-aws/docs/operate/upgrades.md"),
                 diagnosis::toString);
     }
 

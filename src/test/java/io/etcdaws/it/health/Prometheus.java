@@ -27,7 +27,7 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import org.awaitility.Awaitility;
 
-/** A Prometheus server with the alerts of {@code monitoring}, in either way that docs/alerts.md sets it up. */
+/** A Prometheus server with the alerts of {@code monitoring}, in either way that docs/operate/monitoring.md sets it up. */
 final class Prometheus implements AutoCloseable {
     private static final Pattern YAML = Pattern.compile("(?s)```yaml\n(.*?)```");
     private static final Map<String, String> EMULATED_KEY =
@@ -72,12 +72,12 @@ final class Prometheus implements AutoCloseable {
     }
 
     private static String documented(String word) throws IOException {
-        return YAML.matcher(Files.readString(Path.of("docs/alerts.md")))
+        return YAML.matcher(Files.readString(Path.of("docs/operate/monitoring.md")))
                 .results()
                 .map(block -> block.group(1))
                 .filter(block -> block.contains(word))
                 .findFirst()
-                .orElseThrow(() -> new AssertionError("docs/alerts.md has no configuration with " + word));
+                .orElseThrow(() -> new AssertionError("docs/operate/monitoring.md has no configuration with " + word));
     }
 
     private static Process start(Path directory, String configuration, String... options) throws IOException {

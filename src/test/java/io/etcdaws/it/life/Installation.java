@@ -31,7 +31,7 @@ import java.util.Optional;
 /** Configures the nodes of a group for a set-up, as the manual says, and knows how operators and applications then log in. */
 final class Installation {
     private static final Procedure PASSWORDS = new Procedure(
-            Path.of("docs/authentication.md"), Map.of("ROOT_PASSWORD", "for-root", "APP_PASSWORD", "for-app"));
+            Path.of("docs/connect/tls.md"), Map.of("ROOT_PASSWORD", "for-root", "APP_PASSWORD", "for-app"));
 
     private final SetUp setUp;
     private final LabGroup group;
@@ -127,7 +127,7 @@ final class Installation {
         return switch (setUp.login()) {
             case NONE -> node -> Optional.empty();
             case PASSWORD -> {
-                PASSWORDS.run(member, "user add");
+                PASSWORDS.run(member, "user add root");
                 PASSWORDS.run(member, "auth enable");
                 password = List.of("--user=root:for-root");
                 Map<String, String> login = Map.of("name", "app", "password", "for-app");

@@ -20,13 +20,13 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The steps of docs/upgrades.md before etcd 3.6. {@code test_runbooks_upgrade.py} runs them with the real {@code setup}. */
+/** The steps of docs/operate/upgrades.md before etcd 3.6. {@code test_runbooks_upgrade.py} runs them with the real {@code setup}. */
 @Tag("upgrades")
 class EtcdUpgradeIT extends WholeProgramTest {
     private static final String V2_FINDING =
             "FAIL  upgrade: the write-ahead log on this node has requests of the v2 API";
 
-    private static final Path PAGE = Path.of("docs/upgrades.md");
+    private static final Path PAGE = Path.of("docs/operate/upgrades.md");
 
     @Test
     void doctorFindsTheV2RequestsThatStop36AndTheProcedureClearsThem() throws IOException {
@@ -51,7 +51,7 @@ class EtcdUpgradeIT extends WholeProgramTest {
     }
 
     private static String releaseBefore36() throws IOException {
-        return Files.readString(Path.of("docs/requirements.md"))
+        return Files.readString(Path.of("docs/start/requirements.md"))
                 .replaceFirst("(?s).*to the next minor version\\. \\| \\| (\\S+) \\|.*", "$1 or newer");
     }
 

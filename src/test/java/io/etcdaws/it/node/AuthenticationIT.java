@@ -19,10 +19,10 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The steps of docs/authentication.md, and what etcd-aws does after them. */
+/** The steps for passwords in docs/connect/tls.md, and what etcd-aws does after them. */
 @Tag("status")
 class AuthenticationIT extends WholeProgramTest {
-    private static final Path PAGE = Path.of("docs/authentication.md");
+    private static final Path PAGE = Path.of("docs/connect/tls.md");
     private static final String ROOT = "root:for-root";
     private static final String APP = "--user=app:for-app";
     private static final String GIVE_PASSWORD = "ETCD_AWS_ETCD_PASSWORD_FILE";
@@ -36,7 +36,7 @@ class AuthenticationIT extends WholeProgramTest {
         LabNode first = group.node(0);
         LabNode second = group.node(1);
         prepare(first);
-        procedure.run(first, "user add");
+        procedure.run(first, "user add root");
         procedure.run(first, "auth enable");
 
         first.etcdctl(APP, "put", "/app/greeting", "hello").succeeded();
@@ -72,7 +72,7 @@ class AuthenticationIT extends WholeProgramTest {
         for (int write = 0; write < 500; write++) {
             assertTrue(EtcdGateway.put(node, "/app/count", new byte[] {1}, LabNode.LIMIT));
         }
-        procedure.run(node, "user add");
+        procedure.run(node, "user add root");
         procedure.run(node, "auth enable");
         String snapshot = json(node.run("snapshot", "save", "--output", "json").succeeded())
                 .getAsJsonObject("snapshot")

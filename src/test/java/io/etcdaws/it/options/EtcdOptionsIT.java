@@ -62,7 +62,8 @@ class EtcdOptionsIT {
 
     @Test
     void eachOptionOfTheRulesAndOfTheManualIsTriedInAllForms() throws IOException {
-        String manual = Files.readString(Path.of("docs/configuration.md")).split("## etcd's own settings", 2)[1];
+        String manual =
+                Files.readString(Path.of("docs/operate/configuration.md")).split("## etcd's own settings", 2)[1];
         Set<String> untried = manual.lines()
                 .filter(line -> line.startsWith("|"))
                 .flatMap(line -> Pattern.compile("`(?:--([a-z0-9-]+)|(\\w+_PROXY))")

@@ -106,7 +106,7 @@ class UnknownIsNotNoTest {
         BACKUP
     }
 
-    /** Only these may turn a refusal into a start. docs/limits.md names each of them. */
+    /** Only these may turn a refusal into a start. docs/reference/limits.md names each of them. */
     private enum Exemption {
         /** Otherwise no quorum would return after a power failure. */
         OWN_UNDISPUTED_DATA_STARTS_ALTHOUGH_NOBODY_ANSWERS,

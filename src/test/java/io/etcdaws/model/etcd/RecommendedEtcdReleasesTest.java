@@ -17,7 +17,7 @@ class RecommendedEtcdReleasesTest {
                 "(.+), (.+), (.+), or a later patch release",
                 "**Use $3 or a later patch release for a new cluster.** In an existing one, use at least $1 or $2.");
 
-        assertTrue(Files.readString(Path.of("docs/requirements.md")).contains(advice), advice);
+        assertTrue(Files.readString(Path.of("docs/start/requirements.md")).contains(advice), advice);
     }
 
     @ParameterizedTest

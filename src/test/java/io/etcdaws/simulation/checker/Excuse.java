@@ -4,7 +4,7 @@ import java.util.Optional;
 
 /**
  * A reason to let a broken promise pass. An invariant first finds that its promise is broken, and only then asks
- * {@code Simulation#excuses}. If operators can act on a limit, its constant names their section of docs/limits.md. The other
+ * {@code Simulation#excuses}. If operators can act on a limit, its constant names their section of docs/reference/limits.md. The other
  * limits are described only here.
  */
 public enum Excuse {
@@ -98,7 +98,7 @@ public enum Excuse {
      * others, also after a power failure. Operators cannot prevent it.
      */
     SHORT_LOG,
-    /** An operator had renamed the data, so the program ignored it. See "Move data away". */
+    /** An operator had renamed the data, so the program ignored it. See "Disks and copies". */
     DATA_MOVED_AWAY,
     /** A disk was copied before the program had run on it. See "Disks and copies". */
     UNRECOGNISED_COPY,

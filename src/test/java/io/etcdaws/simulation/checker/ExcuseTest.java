@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class ExcuseTest {
     @Test
     void eachExcuseNamesASectionOfTheLimitsUnlessOperatorsCannotPreventIt() throws IOException {
-        String limits = Files.readString(Path.of("docs/limits.md"));
+        String limits = Files.readString(Path.of("docs/reference/limits.md"));
         String unwrapped = Files.readString(Path.of("src/test/java/io/etcdaws/simulation/checker/Excuse.java"))
                 .replaceAll("\n +\\* ", " ");
         List<String> explained = Pattern.compile("(?:See \"(.+)\"|Operators cannot prevent it)\\.\\s+\\*/\\s+(\\w+)")

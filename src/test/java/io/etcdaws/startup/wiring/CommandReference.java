@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Makes docs/commands.md from the same descriptions as the help. */
+/** Makes docs/reference/commands.md from the same descriptions as the help. */
 final class CommandReference {
     private static final String INTRODUCTION = """
             # Commands
@@ -21,7 +21,7 @@ final class CommandReference {
             <!-- Generated from the help. Do not edit: CommandReferenceTest says how to write it again. -->
 
             This page lists the commands of `etcd-aws` with their options. `etcd-aws help COMMAND` and `man etcd-aws` show the same text.
-            [Operations](operations.md#exit-codes) explains the exit codes, and [Configuration](configuration.md) the settings.""";
+            [Monitoring](../operate/monitoring.md#exit-codes) explains the exit codes, and [Settings](settings.md) lists the settings.""";
 
     private static final List<Option<?>> EVERYWHERE = List.of(CommonOptions.HELP, CommonOptions.VERSION);
     private static final List<Option<?>> COMMON =

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class CommandReferenceTest {
-    private static final Path PAGE = Path.of("docs/commands.md");
+    private static final Path PAGE = Path.of("docs/reference/commands.md");
     private static final Path GENERATED = Path.of("target/commands.md");
     private static final Pattern OPTIONS_OF = Pattern.compile("takes the options of \\[(.+?)]");
 

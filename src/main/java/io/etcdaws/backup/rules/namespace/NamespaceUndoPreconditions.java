@@ -36,7 +36,7 @@ public final class NamespaceUndoPreconditions {
             return Optional.of(Problem.of("cannot tell when the deletion of " + namespace + " began, because "
                     + namespace.own().key()
                     + " is encrypted or has an unknown format. See "
-                    + ManualPage.KUBERNETES.section("If namespaces are encrypted")));
+                    + ManualPage.UNDO.section("If namespaces are encrypted")));
         }
         return ofPresent(namespace, now)
                 .or(() -> now.filter(it -> !it.uid().equals(then.get().uid()))

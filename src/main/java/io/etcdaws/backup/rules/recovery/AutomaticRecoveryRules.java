@@ -33,7 +33,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Decides whether this node restores a lost cluster without an operator (rule {@code recover-cluster} in docs/rules.md). The restore is a plain
+ * Decides whether this node restores a lost cluster without an operator (rule {@code recover-cluster} in docs/reference/rules.md). The restore is a plain
  * {@code restore latest}, so all checks of that command apply, too.
  *
  * @param agreement is the verdict about this node's data

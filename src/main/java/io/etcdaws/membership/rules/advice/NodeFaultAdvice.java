@@ -130,8 +130,7 @@ public record NodeFaultAdvice(InstanceState machine, PeerState etcd, Observation
             case STOPPING, STOPPED -> Fix.of("start the instance", ExternalCommand.startInstances(on));
             case PENDING -> Fix.of("wait until the instance has booted");
             case UNDESCRIBED ->
-                Fix.of("EC2 does not answer for the instance; see "
-                        + ManualPage.RUNBOOKS.section("A zone is disrupted"));
+                Fix.of("EC2 does not answer for the instance; see " + ManualPage.RUNBOOKS.section("A zone is down"));
             default -> fixOnRunningInstance(on);
         };
     }

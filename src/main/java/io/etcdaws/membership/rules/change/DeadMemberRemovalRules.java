@@ -20,7 +20,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** Decides whether a member may be removed (rule {@code remove-dead-member} in docs/rules.md). */
+/** Decides whether a member may be removed (rule {@code remove-dead-member} in docs/reference/rules.md). */
 public final class DeadMemberRemovalRules {
     private DeadMemberRemovalRules() {}
 

@@ -11,7 +11,7 @@ import io.etcdaws.model.tag.OperatorPause;
 import java.util.Optional;
 import java.util.Set;
 
-/** Holds back the removals and transfers that the other rules decide during one evaluation (rule {@code pause} in docs/rules.md). */
+/** Holds back the removals and transfers that the other rules decide during one evaluation (rule {@code pause} in docs/reference/rules.md). */
 public final class PauseRules {
 
     /** The rules whose wait ends the evaluation, because the later rules would treat this node as a member that can start. */

@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A voter that no other instance can reach at its peer URLs (rule {@code correct-peer-url} in docs/rules.md).
+ * A voter that no other instance can reach at its peer URLs (rule {@code correct-peer-url} in docs/reference/rules.md).
  *
  * @param address the address of its instance, where its etcd has just answered
  */

@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * Decides whether data is damaged (rule {@code rebuild-member} in docs/rules.md). etcd is the judge, and every doubt counts as no
+ * Decides whether data is damaged (rule {@code rebuild-member} in docs/reference/rules.md). etcd is the judge, and every doubt counts as no
  * damage.
  *
  * <p>Limit: the data is examined only if etcd exits within a minute, and the trial finds only failures at the start. Without an etcd

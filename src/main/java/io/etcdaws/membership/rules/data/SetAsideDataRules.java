@@ -26,7 +26,7 @@ import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.etcd.ClusterId;
 import java.util.Optional;
 
-/** Renames data that the cluster no longer needs (rule {@code set-aside-old-data} in docs/rules.md). Only one-shot mode does this, directly before etcd starts, because a running etcd would lose its data. */
+/** Renames data that the cluster no longer needs (rule {@code set-aside-old-data} in docs/reference/rules.md). Only one-shot mode does this, directly before etcd starts, because a running etcd would lose its data. */
 public record SetAsideDataRules(Identity own, Observation observation, DecisionPolicy policy) {
     public static final Fix WITHOUT_ONCE_IN_UNIT = Fix.of(
             "if etcd's unit does not run one-shot mode before etcd, stop etcd and run this first", EtcdAwsCommand.ONCE);

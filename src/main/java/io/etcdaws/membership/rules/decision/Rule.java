@@ -3,7 +3,7 @@ package io.etcdaws.membership.rules.decision;
 import java.util.List;
 import java.util.Locale;
 
-/** The rules. {@code Decider} evaluates them in this order, and docs/rules.md explains them. Logs, plans, the status and metrics show their names. */
+/** The rules. {@code Decider} evaluates them in this order, and docs/reference/rules.md explains them. Logs, plans, the status and metrics show their names. */
 public enum Rule {
     IDENTIFY_NODE,
     FOLLOW_MEMBERS,

@@ -18,7 +18,7 @@ import io.etcdaws.model.etcd.Member;
 import java.util.Optional;
 
 /**
- * Lets an instance refresh replace the root volume of this instance (rule {@code replace-root-volume} in docs/rules.md). The instance
+ * Lets an instance refresh replace the root volume of this instance (rule {@code replace-root-volume} in docs/reference/rules.md). The instance
  * reboots and may lose etcd's data, so one goes at a time, and only if the others are a quorum.
  */
 public record RootVolumeReplacementRules(Member own, ClusterView view, Observation observation, DecisionPolicy policy) {

@@ -13,7 +13,7 @@ import io.etcdaws.model.aws.TerminationNotice;
 import java.util.Optional;
 
 /**
- * Lets an instance enter the warm pool (rule {@code enter-warm-pool} in docs/rules.md). A new instance waits for the launch hook, and
+ * Lets an instance enter the warm pool (rule {@code enter-warm-pool} in docs/reference/rules.md). A new instance waits for the launch hook, and
  * one that returns for the terminate hook. Both are in {@code Warmed:Pending:Wait}, and AWS does not say which hook holds them.
  */
 public final class WarmPoolRules {

@@ -28,7 +28,7 @@ import java.util.OptionalLong;
 
 /**
  * Keeps etcd from a start or a join with a setting that is proven to harm its cluster (rule {@code refuse-harmful-setting} in
- * docs/rules.md), and reports the other harmful settings. {@link ForcedStartRules} judges {@code --force-new-cluster}.
+ * docs/reference/rules.md), and reports the other harmful settings. {@link ForcedStartRules} judges {@code --force-new-cluster}.
  */
 public record HarmfulStartRules(Observation observation, DecisionPolicy policy) {
     /** {@code adds} says whether this node is about to add its member. Periodic mode also keeps the peers file of an etcd with data, but never starts that etcd. */

@@ -87,7 +87,7 @@ public final class DiskFormattingRules {
                                 "run this command with --no-start --signal '' and without --restart-etcd. Then copy the data back",
                                 ExternalCommand.copyContent(aside, NodePaths.DATA))
                         .then("start the services", EtcdAwsCommand.SETUP_AGAIN)
-                : Fix.of("that disk may hold data, too: see " + ManualPage.INSTALL_NODE.section("The data volume"));
+                : Fix.of("that disk may hold data, too: see " + ManualPage.OWN_GROUP.section("The data volume"));
         return Optional.of(
                 new Problem(ProblemText.unchangedBecause(device + " would hide the data in " + NodePaths.DATA), fix));
     }

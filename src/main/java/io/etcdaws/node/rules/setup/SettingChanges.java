@@ -153,7 +153,7 @@ public record SettingChanges(Map<String, String> before, Map<String, String> aft
                 .map(harms -> ProblemText.unchanged("this node is a member of a cluster. " + harms
                         + adviceAbout(
                                 byHarm.values().stream().flatMap(List::stream).toList())
-                        + ManualPage.INSTALL_NODE.section("Change a member")));
+                        + ManualPage.OWN_GROUP.section("Change a member")));
     }
 
     /** {@code --again} helps only against a setting that would be dropped. */

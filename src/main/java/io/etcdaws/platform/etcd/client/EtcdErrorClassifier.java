@@ -16,7 +16,7 @@ final class EtcdErrorClassifier {
                     + " root role, or ETCD_AWS_ETCD_TOKEN_FILE)";
     private static final String NOT_ROOT = " (the etcd user needs the root role)";
     private static final String NO_SPACE = " (delete and compact keys, or raise --quota-backend-bytes; see "
-            + ManualPage.ALERTS.section("The database is nearly full") + ")";
+            + ManualPage.RUNBOOKS.section("The database is nearly full") + ")";
     private static final String NOT_ALL_CONNECTED =
             " (etcd changes its members only after all of them were connected for 5 s)";
     private static final String CLUSTER_TOO_OLD =

@@ -172,6 +172,6 @@ class NewAuthorityTest {
     @ValueSource(strings = {"rotate", "renew", "client shop"})
     void anExpiredAuthorityNamesItsRunbook(String command) throws IOException {
         node.clock.sleep(Duration.ofDays(51));
-        commands.assertFails(command, "follow \"The authority has expired\" in /opt/etcd-aws/docs/runbooks.md");
+        commands.assertFails(command, "follow \"The authority has expired\" in /opt/etcd-aws/docs/connect/tls.md");
     }
 }

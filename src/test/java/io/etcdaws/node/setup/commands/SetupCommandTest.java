@@ -76,7 +76,7 @@ class SetupCommandTest extends FreshMachineTest {
 
     @Test
     void theCommandOfTheManualOpensBothPortsOfTheMetrics() throws IOException {
-        String documented = Files.readAllLines(Path.of("docs/alerts.md")).stream()
+        String documented = Files.readAllLines(Path.of("docs/operate/monitoring.md")).stream()
                 .filter(line -> line.startsWith("etcd-aws setup") && line.contains("METRICS"))
                 .findFirst()
                 .orElseThrow();
