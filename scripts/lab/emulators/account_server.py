@@ -80,6 +80,7 @@ class AccountServer:
         self.endpoints: list[Answer] = []  # of a VPC, beside those of its stack
         self.security_groups: list[Answer] = []  # the same
         self.clusters: dict[str, str] = {}  # the tag of each group
+        self.other_tags: dict[tuple[str, str], str] = {}  # by group and key
         self.empty_groups: set[str] = set()  # their desired capacity is 0
         self.protections: dict[str, str] = {}  # the DeletionProtection of each group
         self.calls: list[str] = []
@@ -158,7 +159,12 @@ class AccountServer:
 
     def describe_tags(self, form: Form) -> Answer:
         asked = values_of(form, r"Filters\.member\.\d+\.Values\.member\.\d+")
-        return {"Tags": [{"Key": "etcd-aws:cluster-id", "Value": cluster} for group, cluster in self.clusters.items() if group in asked]}
+        tags = {(group, "etcd-aws:cluster-id"): cluster for group, cluster in self.clusters.items()} | self.other_tags
+        return {"Tags": [{"Key": key, "Value": value} for (group, key), value in tags.items() if group in asked and key in asked]}
+
+    def create_or_update_tags(self, form: Form) -> Answer:
+        self.other_tags[form["Tags.member.1.ResourceId"], form["Tags.member.1.Key"]] = form["Tags.member.1.Value"]
+        return {}
 
     def describe_instances(self, form: Form) -> Answer:
         """EC2 also lists instances that were terminated recently."""

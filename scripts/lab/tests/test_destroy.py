@@ -169,6 +169,15 @@ class DestroyTest(OperatorTest):
         self.assertRegex(self.destroy(), "(?s)group etcd has no members left.*deleted etcd")
         self.assertIn("may still cost money", self.destroy(code=1))
 
+    def test_aRepeatedRunKnowsWhetherTheMembersHaveSavedALastSnapshot(self) -> None:
+        for save, code in ((self.aws.save_snapshot, 0), (lambda _: None, 3)):
+            self.create()
+            self.aws.denied = ["cloudformation:DeleteStack"]
+            with mock.patch.object(self.aws, "save_snapshot", save):
+                self.destroy(code=1)
+            self.aws.denied = []
+            self.assertEqual(code == 3, "No member has saved one since" in self.destroy(code=code))
+
     def test_noMemberEndsUnlessTheStackCanBeDeletedAndItsNameWasTyped(self) -> None:
         stack = self.create()
         self.assert_refused("destroy: nothing was deleted", typed="yes\n")

@@ -81,6 +81,11 @@ shut_down() { # GROUP...
     local group idle=0 failed_reads=0
     echo "shutting down the members. If you interrupt this command, run it again to delete the rest. Times are UTC"
     for group; do
+        if [[ -n ${snapshot_owed[$group]:-} ]]; then
+            aws autoscaling create-or-update-tags --tags \
+                "ResourceId=$group,ResourceType=auto-scaling-group,Key=$SHUTDOWN_TAG,Value=${snapshot_before[$group]:-unknown},PropagateAtLaunch=false" ||
+                echo "cannot tag group $group, for the reason above. If you must repeat this command, check the time of the last snapshot yourself"
+        fi
         if ! aws autoscaling update-auto-scaling-group --auto-scaling-group-name "$group" --min-size 0 --desired-capacity 0; then
             echo "cannot shut down group $group, for the reason above"
             leave_members_to_cloudformation
