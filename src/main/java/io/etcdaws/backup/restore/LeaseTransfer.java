@@ -73,6 +73,7 @@ final class LeaseTransfer {
 
     private final DatabaseFile data;
     private final Optional<DatabaseFile> from;
+    private final boolean isRepeated;
     private final long[] leases;
     private final BitSet leasesWithKeys = new BitSet();
     private final LeasedKeySummary kept = new LeasedKeySummary();
@@ -84,8 +85,13 @@ final class LeaseTransfer {
     /** The highest number in any position so far. Two histories can have different keys at one position. */
     private long lastNumber;
 
-    /** {@code from} may be the data itself. If it is empty, all leases end. */
-    LeaseTransfer(DatabaseFile data, Optional<DatabaseFile> from) throws IOException {
+    /**
+     * {@code from} may be the data itself. If it is empty, all leases end.
+     *
+     * @param isRepeated whether another transfer follows. The data's keys without a lease then stay, because that transfer could not bring them back
+     */
+    LeaseTransfer(DatabaseFile data, Optional<DatabaseFile> from, boolean isRepeated) throws IOException {
+        this.isRepeated = isRepeated;
         this.data = data;
         this.from = from;
         this.leases = from.isPresent() ? leasesIn(from.get()) : new long[0];
@@ -176,7 +182,8 @@ final class LeaseTransfer {
             Optional<Change> then = take(key, ofData, positions::add);
             Optional<Change> now = from.equals(Optional.of(data)) ? then : take(key, ofOther, position -> {});
             count(then, now);
-            if ((hasLease(then) || hasLease(now)) && !isSame(then, now)) {
+            boolean follows = hasLease(then) || (hasLease(now) && (then.isEmpty() || !isRepeated));
+            if (follows && !isSame(then, now)) {
                 for (EtcdKey position : positions) {
                     moves.add(new Move(position, Move.NOWHERE));
                 }
@@ -201,7 +208,7 @@ final class LeaseTransfer {
     }
 
     private void count(Optional<Change> then, Optional<Change> now) {
-        if (hasLease(now)) {
+        if (hasLease(now) || (hasLease(then) && now.isPresent())) {
             kept.add(now.orElseThrow().key());
             int lease = Arrays.binarySearch(leases, now.orElseThrow().lease());
             if (lease >= 0) {

@@ -25,6 +25,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /** Fetches the newest state of the cluster for a plan, and gives its leases and users to the data. {@link NewestStateRules} decides. */
 final class NewestStateLoader {
@@ -55,14 +56,14 @@ final class NewestStateLoader {
         RestoreInventory inventory = group.choice().inventory();
         boolean isLatest = group.choice().intent() instanceof RestoreIntent.Latest;
         Optional<PointInTime> inGroup = isLatest ? Optional.empty() : endIn(inventory);
-        Optional<LeasesAndUsers> found = inGroup.isPresent() ? transferFrom(group, inGroup.get()) : Optional.empty();
+        Predicate<RestoreCandidate> goesOnHere = it -> NewestStateRules.goesOnHere(it, inventory, request);
+        Optional<LeasesAndUsers> found =
+                inGroup.isPresent() ? transferFrom(group, inGroup.get(), goesOnHere) : Optional.empty();
         if (inGroup.isEmpty() && origin.choice().intent() instanceof RestoreIntent.AtMoment) {
-            found = transferFrom(origin, endIn(origin.choice().inventory()).orElseThrow());
+            found = transferFrom(origin, endIn(origin.choice().inventory()).orElseThrow(), goesOnHere);
         }
-        LeasesAndUsers kept = found.isPresent() ? found.get() : transfer.apply(data, data);
-        kept = kept.readAgainAtStop(kept.newest()
-                .filter(it -> NewestStateRules.goesOnHere(it, inventory, request))
-                .isPresent());
+        LeasesAndUsers kept = found.isPresent() ? found.get() : transfer.apply(data, data, false);
+        kept = kept.readAgainAtStop(kept.newest().filter(goesOnHere).isPresent());
 
         RestoreSummary.Builder findings = database.findings();
         kept.lines(data.data(), isLatest).forEach(findings::say);
@@ -100,7 +101,8 @@ final class NewestStateLoader {
     }
 
     /** Returns empty if no later state can be used. It tries the next one after a failure, unless the store has failed to deliver a snapshot. */
-    private Optional<LeasesAndUsers> transferFrom(RestoreSourceLoader places, PointInTime end) throws IOException {
+    private Optional<LeasesAndUsers> transferFrom(
+            RestoreSourceLoader places, PointInTime end, Predicate<RestoreCandidate> goesOnHere) throws IOException {
         try (RestoreWorkspace workspace = preparer.workspace().beside("newest")) {
             RestoreInventory inventory = places.choice().inventory();
             RestoreSourceLoader loader = places.forEnd(end, workspace);
@@ -110,7 +112,7 @@ final class NewestStateLoader {
                     next = loader.newestState()) {
                 RestoreCandidate state = next.orElseThrow();
                 try {
-                    return Optional.of(transferFrom(state, loader, fetcher));
+                    return Optional.of(transferFrom(state, loader, fetcher, goesOnHere.test(state)));
                 } catch (IOException | CommandFailedException e) {
                     boolean isDistrusted = state.isStored()
                             && (e instanceof DamagedSnapshotException || e instanceof RestoreDrill.WrongData);
@@ -133,7 +135,7 @@ final class NewestStateLoader {
     }
 
     private LeasesAndUsers transferFrom(
-            RestoreCandidate state, RestoreSourceLoader loader, DataDirectoryPreparer fetcher)
+            RestoreCandidate state, RestoreSourceLoader loader, DataDirectoryPreparer fetcher, boolean isRepeated)
             throws IOException, CommandFailedException {
         RestoreSource source = loader.sourceOf(state);
         Database fetched = fetcher.database(source, PointInTime.LATEST);
@@ -141,7 +143,7 @@ final class NewestStateLoader {
             throw new RestoreDrill.WrongData("after the replay, the keys differ from the recorded hash");
         }
         LeasesAndUsers kept = transfer.apply(
-                data, new State(fetched.data(), fetched.file(), source.changes().isPresent()));
+                data, new State(fetched.data(), fetched.file(), source.changes().isPresent()), isRepeated);
         if (state.kind() == RestoreCandidate.Kind.RUNNING_MEMBER) {
             // One member is as good as another.
             unread = Optional.empty();

@@ -29,15 +29,15 @@ record NewestStateTransfer(RestoreRequest request, RestoreWorkspace workspace) {
      */
     record State(RestoreCandidate data, Path file, boolean isReplayed) {}
 
-    /** Changes the file of the data. If {@code newest} is the data itself, no newer state is known. */
-    LeasesAndUsers apply(State data, State newest) throws IOException {
+    /** Changes the file of the data. If {@code newest} is the data itself, no newer state is known. With {@code isRepeated}, a later state will follow. */
+    LeasesAndUsers apply(State data, State newest, boolean isRepeated) throws IOException {
         boolean isOwn = newest.equals(data);
         try (DatabaseFile target = new DatabaseFile(data.file());
                 DatabaseFile other = new DatabaseFile(newest.file());
                 DatabaseEditor editor = DatabaseEditor.of(target)) {
             DatabaseFile from = isOwn ? target : other;
             LeasesAndUsers.Leases leases = new LeaseTransfer(
-                            target, Optional.of(from).filter(any -> !request.revokesLeases()))
+                            target, Optional.of(from).filter(any -> !request.revokesLeases()), isRepeated)
                     .apply(editor, newest.isReplayed(), workspace);
             boolean hasLaterUsers = new NewestStateRules(data.data())
                     .hasLaterUsers(target.usersVersion(), newest.data(), from.usersVersion());

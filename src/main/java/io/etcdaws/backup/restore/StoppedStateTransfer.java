@@ -65,7 +65,7 @@ record StoppedStateTransfer(DataDirectoryPreparer preparer, DataDirectorySwap da
             preparer.ports()
                     .operator()
                     .progress("Keeping the leases and users")
-                    .during(() -> new NewestStateTransfer(request, workspace).apply(prepared, last));
+                    .during(() -> new NewestStateTransfer(request, workspace).apply(prepared, last, false));
             return true;
         }
     }

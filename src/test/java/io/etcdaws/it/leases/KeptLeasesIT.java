@@ -58,6 +58,7 @@ class KeptLeasesIT extends RecordingTest {
         long former = etcd.grant(3600);
         etcd.call("kv/put", KeyClient.put("leased/leader", "former", former));
         etcd.call("kv/put", KeyClient.put("leased/plain now", "then", former));
+        etcd.call("kv/put", KeyClient.put("leased/ended", "then", former));
         etcd.write("leased/plain then", "then");
         long moment = etcd.write("data", "good");
         etcd.write("leased/plain now", "now");
@@ -92,10 +93,10 @@ class KeptLeasesIT extends RecordingTest {
         assertSays(etcdctl(node, "lease timetolive " + Long.toHexString(former)), "already expired");
         JsonObject json = JsonParser.parseString(printed).getAsJsonObject();
         assertEquals(
-                "{\"from\":\"newest\",\"keys\":3,\"endedKeys\":1}",
+                "{\"from\":\"newest\",\"keys\":4,\"endedKeys\":1}",
                 json.get("leases").toString());
         assertSays(json.get("newestState").toString(), "\"kind\":\"member\"");
-        assertSays(json.get("plan").toString(), "Keys with a lease that stay: 3", "do not come back: 1");
+        assertSays(json.get("plan").toString(), "Keys with a lease that stay: 4", "do not come back: 1");
 
         etcd.call("kv/put", KeyClient.put("leased/leader", "after the restore", present));
         assertEquals(created, createRevisionOfLeader(etcd));
@@ -155,12 +156,18 @@ class KeptLeasesIT extends RecordingTest {
         KeyClient other = new KeyClient(group.node(1));
         long former = other.grant(3600);
         other.call("kv/put", KeyClient.put("leased/leader", "former", former));
+        List<String> plain = List.of("data/lease ends", "data/loses its lease");
+        plain.forEach(key -> other.write(key, "good"));
+        other.write("leased/plain then", "then");
         Path file = directory.resolve("saved.db");
         node.run("snapshot", "save", file.toString()).succeeded();
+        plain.forEach(key -> other.call("kv/put", KeyClient.put(key, "leased", former)));
+        other.call("kv/put", KeyClient.put("leased/plain then", "now", other.grant(3600)));
 
         Processes.Running restore = node.start("snapshot", "restore", file.toString(), "--replace", "--yes");
         programs.add(restore);
         awaitPrinted(restore, "Waiting for these nodes");
+        other.write("data/loses its lease", "bad");
         etcdctl(other.node(), "lease revoke " + Long.toHexString(former));
         other.call("kv/put", KeyClient.put("leased/leader", "later", other.grant(3600)));
         etcdctl(other.node(), "user add later --no-password");
@@ -174,6 +181,7 @@ class KeptLeasesIT extends RecordingTest {
         restore.await(LabNode.LIMIT).succeeded();
 
         assertEquals(before, leased(new KeyClient(node)));
+        assertEquals("good\ngood\n", etcdctl(node, "get data/ --prefix --print-value-only"));
         assertEquals("later\n", etcdctl(node, "user list"));
     }
 

@@ -22,7 +22,7 @@ public record LeasesAndUsers(Optional<RestoreCandidate> newest, boolean untilSto
         NONE
     }
 
-    /** {@code kept} are the keys with a lease in the restored cluster, and {@code ended} those that only the data has. */
+    /** {@code kept} are the keys that have a lease or had one, and stay as they are now, and {@code ended} those that only the data has. */
     public record Leases(Origin from, LeasedKeySummary kept, LeasedKeySummary ended) {}
 
     /** {@code exist} is false if neither the data nor the newest state has a user or a role. */
