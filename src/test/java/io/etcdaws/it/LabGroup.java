@@ -2,6 +2,7 @@ package io.etcdaws.it;
 
 import com.google.gson.JsonObject;
 import io.etcdaws.it.Tools.Etcd;
+import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.sandbox.aws.ControlledAws;
 import io.etcdaws.sandbox.aws.ControlledGroup;
 import io.etcdaws.sandbox.aws.EmulatedInstance;
@@ -182,9 +183,20 @@ public final class LabGroup {
 
     /** Returns the cluster id that a node reports, in the format of the logs and the group's tag. */
     public static String clusterId(LabNode node) {
-        JsonObject status =
-                EtcdGateway.status(node, Duration.ofSeconds(5)).join().orElseThrow();
-        return EtcdGateway.id(status.getAsJsonObject("header"), "cluster_id");
+        return EtcdGateway.id(status(node).getAsJsonObject("header"), "cluster_id");
+    }
+
+    public static MemberId memberId(LabNode node) {
+        return MemberId.parseHex(EtcdGateway.id(status(node).getAsJsonObject("header"), "member_id"));
+    }
+
+    public static boolean leads(LabNode node) {
+        JsonObject status = status(node);
+        return status.getAsJsonObject("header").get("member_id").equals(status.get("leader"));
+    }
+
+    private static JsonObject status(LabNode node) {
+        return EtcdGateway.status(node, Duration.ofSeconds(5)).join().orElseThrow();
     }
 
     /** Waits until these nodes are healthy, and each lists exactly these nodes as started members. */

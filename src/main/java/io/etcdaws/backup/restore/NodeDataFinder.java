@@ -175,10 +175,12 @@ final class NodeDataFinder {
             RestoreCandidate own = running.get();
             addVerdict(own, present);
             // Without quorum nothing changes in the file, so a copy is whole.
-            sources.add(
-                    own.kind() == Kind.RUNNING_MEMBER
-                            ? streamed(own)
-                            : RestoreSource.of(own, () -> Files.newInputStream(present)));
+            RestoreSource source = own.kind() == Kind.RUNNING_MEMBER
+                    ? streamed(own)
+                    : RestoreSource.of(own, () -> Files.newInputStream(present));
+            // A survivor may never learn that its last entries were committed. While a cluster serves, that cluster
+            // decides about them.
+            sources.add(seen.clusters().serves() || Files.notExists(present) ? source : withLogTail(source, present));
         } else if (!Files.notExists(present)) {
             addDatabase(present, seen.dataDirectory().cluster());
         }
@@ -264,22 +266,21 @@ final class NodeDataFinder {
                 : new RestoreCandidate(
                         path, "the data that was set aside in " + path, Kind.DATABASE, version, List.of());
         addVerdict(candidate, database);
-        RestoreSource source = RestoreSource.of(candidate, () -> Files.newInputStream(database));
-        sources.add(hasLogTail(candidate, database) ? source.withLog(data.logOf(database)) : source);
+        sources.add(withLogTail(RestoreSource.of(candidate, () -> Files.newInputStream(database)), database));
         return candidate;
     }
 
-    private boolean hasLogTail(RestoreCandidate candidate, Path database) {
+    private RestoreSource withLogTail(RestoreSource source, Path database) {
         try {
             WalTail tail = WalTail.of(database, data.logOf(database));
             if (!tail.requests().isEmpty()) {
-                problems.add(new InventoryEntry.LogTail(candidate, tail.mostRevisions()));
+                problems.add(new InventoryEntry.LogTail(source.candidate(), tail.mostRevisions()));
+                return source.withLog(data.logOf(database));
             }
-            return !tail.requests().isEmpty();
         } catch (IOException e) {
             addUnexamined(data.logOf(database), FileErrors.describe(e));
-            return false;
         }
+        return source;
     }
 
     /**

@@ -24,7 +24,7 @@ import java.util.function.Supplier;
  *
  * @param description the description of the snapshot, if it is a stored one
  * @param changes the recorded changes that are replayed after the snapshot is read
- * @param log the write-ahead log of a database whose etcd does not run, if that log has later requests
+ * @param log the write-ahead log of a database whose etcd is stopped or has no quorum, if that log has later requests
  */
 record RestoreSource(
         RestoreCandidate candidate,

@@ -55,4 +55,24 @@ class KilledMemberIT extends RecordingTest {
         assertSays(restore.await(LabNode.LIMIT).succeeded(), "of etcd's log, up to revision " + last);
         assertEquals(acknowledged, KeyClient.keysIn(etcd.all()));
     }
+
+    /** Nobody can tell this write from one that the two lost members have acknowledged. */
+    @Test
+    void theLogOfASurvivorCountsAlthoughItsEtcdRuns() throws IOException {
+        // The leader must still lead when the write arrives.
+        LabGroup group = groupOf(3, Etcd.CURRENT, "--election-timeout=5000").serving();
+        LabNode leader = backedUp(
+                group.nodes().stream().filter(LabGroup::leads).findFirst().orElseThrow());
+        long committed = new KeyClient(leader).write("key", "committed");
+        group.nodes().stream().filter(it -> it != leader).forEach(LabNode::terminate);
+        leader.etcdctl("--command-timeout=1s", "put", "key", "only in the log");
+        group.cloud().setDesired(1);
+        Awaitility.await("the end of the leadership").until(() -> !LabGroup.leads(leader));
+        leader.machine().boot();
+
+        assertSays(
+                leader.run("snapshot", "restore", "latest", "--yes").succeeded(),
+                "of etcd's log, up to revision " + (committed + 1));
+        assertEquals("key\nonly in the log\n", etcdctl(leader, "get key"));
+    }
 }

@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import com.google.gson.JsonObject;
 import io.etcdaws.it.Capability;
 import io.etcdaws.it.Certificates;
 import io.etcdaws.it.EtcdGateway;
@@ -135,7 +134,7 @@ class CompareIT extends WholeProgramTest {
         WrongValue.plant(sick);
         sick.etcdctl(
                         "move-leader",
-                        memberId(sick).toString(),
+                        LabGroup.memberId(sick).toString(),
                         "--endpoints=" + group.node(1).labUrl())
                 .succeeded();
         LabNode added = group.launch().knowingItsData();
@@ -148,7 +147,9 @@ class CompareIT extends WholeProgramTest {
                 .until(() -> hasLogged(sick, added.id() + " to have the same data as a majority"));
         assertSays(", true\n", sick.etcdctl("member", "list"));
 
-        group.node(1).etcdctlUntilAccepted("member", "remove", memberId(sick).toString());
+        group.node(1)
+                .etcdctlUntilAccepted(
+                        "member", "remove", LabGroup.memberId(sick).toString());
         group.node(1).machine().periodic().enable();
         Awaitility.await("the vote").until(() -> hasLogged(group.node(1), "\"kind\":\"promote\""));
     }
@@ -288,14 +289,8 @@ class CompareIT extends WholeProgramTest {
         LabNode leader = live.leader();
         return live.running().stream()
                 .filter(node -> node != leader)
-                .min(Comparator.comparing(CompareIT::memberId))
+                .min(Comparator.comparing(LabGroup::memberId))
                 .orElseThrow();
-    }
-
-    private static MemberId memberId(LabNode node) {
-        JsonObject status =
-                EtcdGateway.status(node, Duration.ofSeconds(5)).join().orElseThrow();
-        return MemberId.parseHex(EtcdGateway.id(status.getAsJsonObject("header"), "member_id"));
     }
 
     private String dataOf(LiveGroup live, String listed) {
@@ -312,7 +307,7 @@ class CompareIT extends WholeProgramTest {
         LiveGroup live = live(groupOf(3)).formed();
         LabNode leader = live.leader();
         LabNode sick = live.follower();
-        MemberId member = memberId(sick);
+        MemberId member = LabGroup.memberId(sick);
         live.withoutInvariants();
         Map<String, String> alarm = Map.of("action", "ACTIVATE", "memberID", member.toDecimal(), "alarm", "CORRUPT");
         assertTrue(EtcdGateway.ask(leader, "maintenance/alarm", alarm, Duration.ofSeconds(20))

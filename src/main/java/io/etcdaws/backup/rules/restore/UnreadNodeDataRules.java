@@ -113,7 +113,7 @@ public record UnreadNodeDataRules(RestoreCandidateRanking ranking, Observation s
                         Need.UNSAVED_WRITES,
                         "the log of " + it.database()
                                 + " may have later writes, but the cluster may never have accepted them",
-                        it.database().own()
+                        it.database().own() && seen.ownEtcd() instanceof PeerState.NotServing
                                 ? Fix.of(
                                         "to include those that it is known to have accepted, let etcd start first",
                                         ExternalCommand.START_ETCD.here())

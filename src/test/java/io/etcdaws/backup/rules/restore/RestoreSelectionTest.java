@@ -328,6 +328,24 @@ class RestoreSelectionTest {
     }
 
     @Test
+    void onlyAStoppedEtcdIsAdvisedToApplyItsLog() {
+        snapshot(52);
+        RestoreCandidate own = RestoreCandidate.ownDatabase("/db", new DataStateVersion(Optional.of(CLUSTER), 50, T0));
+        candidates.add(own);
+        findings.add(new InventoryEntry.LogTail(own, 3));
+        assertTrue(
+                refusal().toString().contains("let etcd start first"), refusal().toString());
+
+        candidates.remove(own);
+        findings.set(0, new InventoryEntry.LogTail(withoutQuorum(1, 50), 3));
+        assertTrue(
+                refusal().toString().contains("may have later writes"),
+                refusal().toString());
+        assertFalse(
+                refusal().toString().contains("let etcd start first"), refusal().toString());
+    }
+
+    @Test
     void takesTheDataOfASurvivorOnAnotherNode() {
         snapshot(10);
         withoutQuorum(1, 59);
