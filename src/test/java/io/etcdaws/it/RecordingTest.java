@@ -18,6 +18,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.LongSupplier;
@@ -126,8 +128,10 @@ public abstract class RecordingTest extends WholeProgramTest {
         return recorded(groupOf(1).serving());
     }
 
+    /** Periodic mode runs only on the node whose turn is the first: the follower with the lowest member id. */
     public Recorded recorded(LabGroup group) {
-        LabNode node = backedUp(group.node(0));
+        LabNode node = backedUp(Collections.min(
+                group.nodes(), Comparator.comparing(LabGroup::leads).thenComparing(LabGroup::memberId)));
         Processes.Running program = periodicMode(node);
         awaitSaid(program, RECORDING);
         RestoringTest.awaitTag(group);

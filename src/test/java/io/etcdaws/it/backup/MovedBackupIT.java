@@ -59,12 +59,14 @@ class MovedBackupIT extends RecordingTest {
     void statusNamesBothLocationsUntilTheMistypedOneIsCorrected() {
         Recorded cluster = recorded(groupOf(2).serving());
         LabGroup group = cluster.group();
-        LabNode other = backedUp(group.node(1)).with(LOCATION, location("stroe"));
+        LabNode recorder = cluster.etcd().node();
+        LabNode other =
+                backedUp(group.node(1 - group.nodes().indexOf(recorder))).with(LOCATION, location("stroe"));
         Processes.Running mistyped = periodicMode(other);
         awaitLocations(group, "\\S+ \\S+");
 
         assertSays(
-                group.node(0).run("status").stdout(),
+                recorder.run("status").stdout(),
                 "separate backups",
                 location("store"),
                 other.id() + " has used " + location("stroe"));

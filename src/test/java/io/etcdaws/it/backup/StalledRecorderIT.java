@@ -20,14 +20,8 @@ class StalledRecorderIT extends RecordingTest {
 
     @Test
     void thePlanNamesTheRevisionThatIncludesAWriteWhichTheRecorderSawLate() {
-        LabGroup group = groupOf(3).serving();
-        LabNode node = group.node(0);
-        Recorded cluster = recorded(group);
-        String other = group.node(1)
-                .etcdctl("member", "list", "-w", "json")
-                .succeeded()
-                .replaceFirst("(?s).*\"member_id\":(\\d+).*", "$1");
-        node.etcdctl("move-leader", Long.toHexString(Long.parseUnsignedLong(other)));
+        Recorded cluster = recorded(groupOf(3).serving());
+        LabNode node = cluster.etcd().node();
 
         // On a busy machine, the stall can get so long that the time is refused.
         Stall stall = Awaitility.await("an accepted time")
@@ -55,10 +49,14 @@ class StalledRecorderIT extends RecordingTest {
     }
 
     private static Stall stall(Recorded cluster) throws InterruptedException {
-        LabNode node = cluster.group().node(0);
+        LabNode node = cluster.etcd().node();
+        LabNode leader = cluster.group().nodes().stream()
+                .filter(LabGroup::leads)
+                .findFirst()
+                .orElseThrow();
         awaitSaved(cluster.files(), cluster.etcd().write("key", "old"));
         node.machine().etcd().signal("STOP");
-        long revision = new KeyClient(cluster.group().node(1)).write("key", "acknowledged");
+        long revision = new KeyClient(leader).write("key", "acknowledged");
         Instant time = Instant.now();
         Thread.sleep(300); // The length of the stall.
         node.machine().etcd().signal("CONT");
