@@ -210,7 +210,7 @@ public final class Mutant {
             case REVISIONS_ARE_COMPARED ->
                 then(Kind.SKIP_REVISIONS, 1, 20_000, 25_000).caughtBy("ConvergesInTheEnd");
             case STORED_HASH_IS_RECOGNIZED ->
-                then(Kind.DIVERGE_AFTER_COMPACT_ZERO, 1, 20_000, 25_000).caughtBy("ConvergesInTheEnd");
+                then(Kind.DIVERGE_AFTER_COMPACT_ZERO, 1, 20_000, 25_000).caughtBy("StatusNamesTheCause");
             case FORCED_START_EVICTS_NOBODY ->
                 then(Kind.FORGET_FORCE_NEW_CLUSTER, 1, 20_000, 25_000, 6).caughtBy("NoWriteIsLost");
             case ONLY_FOUNDERS_FORM ->
