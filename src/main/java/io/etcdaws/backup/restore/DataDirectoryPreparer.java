@@ -25,6 +25,7 @@ import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.ProblemIOException;
 import io.etcdaws.platform.datadir.DamagedSnapshotException;
+import io.etcdaws.platform.datadir.DatabaseFile;
 import io.etcdaws.platform.datadir.DatabaseMover;
 import io.etcdaws.platform.datadir.EtcdSnapshotTool;
 import io.etcdaws.platform.datadir.WalTail;
@@ -166,7 +167,10 @@ record DataDirectoryPreparer(
             throw new ProblemIOException(new Problem(
                     "cannot apply the last writes in " + source.log().get() + ": " + FileErrors.describe(e),
                     Fix.of("correct that. To give up those writes, copy "
-                            + copy.data().name() + " to another file, and restore that file")));
+                            + (copy.data().own()
+                                    ? DatabaseFile.IN_DATA_DIRECTORY + " of etcd's data directory"
+                                    : copy.data().name())
+                            + " to another file, and restore that file")));
         }
     }
 
