@@ -58,6 +58,16 @@ class SettingsCheckTest(OperatorTest):
             self.assertRegex(self.update(f"Settings={wrong}", code=2), f"(?s){re.escape(answer)}.*nothing was changed")
         self.assertEqual(EXAMPLE, self.aws.stack("etcd").parameters["Settings"])
 
+    def test_anUpdateShortensTheRetentionOnlyOnPurpose(self) -> None:
+        kept = "ETCD_AWS_CHANGES_RETENTION='3 days'"
+        self.deploy_stack("etcd-peers", code=0, Settings=f"{kept} GOGC=50", **self.archive_of(ETCD_OF_NEW_STACKS))
+        for forgetful in ("", "GOGC=80"):
+            advice = re.search(r"To keep them, add (.*)\. To remove them, add (\S+)", self.update(f"Settings={forgetful}", code=2))
+            self.assertEqual(kept, advice[1])
+        for advised in (advice[1], advice[2], ""):
+            self.update(f"Settings={advised}", code=0)
+            self.assertEqual(advised, self.aws.stack("etcd").parameters["Settings"])
+
     def test_aNewEtcdMustHaveTheSettingsThatTheStackKeeps(self) -> None:
         self.aws.add_stack("etcd", "CREATE_COMPLETE").parameters = {"Settings": "ETCD_ENABLE_V2=false"}
         said = self.deploy_stack("etcd-peers", code=2, **self.archive_of(ETCD_OF_NEW_STACKS))

@@ -12,7 +12,7 @@ check_settings() {
     has_parameter Settings || return 0
     local settings name archive=$work/etcd.tar.gz
     settings=$(value Settings)
-    [[ -n $settings ]] || return 0
+    [[ -n $settings${existing[Settings]:-} ]] || return 0
     # Another etcd or etcd-aws may not have a setting that the stack keeps.
     [[ -n $bundle_file || -e $archive ]] || changes Settings || return 0
     [[ -z $(printf %s "$settings" | LC_ALL=C tr -d ' -~' | od -An) ]] || fail 2 "Settings must be one line of ASCII text; nothing was changed"
@@ -22,7 +22,7 @@ check_settings() {
     fi
     { name=$(tar -tzf "$archive" | grep -x '.*/etcd') && tar -xzOf "$archive" "$name" >"$work/program"; } ||
         fail 1 "there is no etcd in $(value EtcdUrl); nothing was changed"
-    if ! run_program setup for-deploy --settings="$settings" --etcd-program "$work/program" 2>"$work/error"; then
+    if ! run_program setup for-deploy --settings="$settings" --earlier="${existing[Settings]:-}" --etcd-program "$work/program" 2>"$work/error"; then
         sed 's/^etcd-aws: //; s/ (see etcd-aws setup for-deploy --help)//' "$work/error" >&2
         fail 2 "refused the parameter Settings, for the reason above; nothing was changed"
     fi

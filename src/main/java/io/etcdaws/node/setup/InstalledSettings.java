@@ -1,5 +1,6 @@
 package io.etcdaws.node.setup;
 
+import io.etcdaws.model.advice.ProblemText;
 import io.etcdaws.node.StoredSetupOptions;
 import io.etcdaws.node.rules.setup.NodePaths;
 import io.etcdaws.node.rules.setup.SettingChanges;
@@ -59,7 +60,7 @@ public record InstalledSettings(SetupHost host) {
                 search.read(directory.orElse(changes.dataDirectories().get(0)));
         if (directory.isPresent() || new DataVolume(host).isUnmounted()) {
             SetupHost.refuse(changes.whyFatal(data));
-            SetupHost.refuse(changes.whyBackupIsDropped(options));
+            SetupHost.refuse(changes.whyBackupIsChanged(options, "--set ").map(ProblemText::unchanged));
         }
         if (Files.exists(host.path(TakenOverUnit.SWITCH))) {
             SetupHost.refuse(TakenOverUnit.whyFatal(changes));

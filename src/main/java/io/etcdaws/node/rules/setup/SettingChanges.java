@@ -1,10 +1,13 @@
 package io.etcdaws.node.rules.setup;
 
+import static java.util.stream.Collectors.joining;
+
 import io.etcdaws.membership.rules.settings.EtcdSettingsRules;
 import io.etcdaws.membership.rules.settings.HarmfulSetting;
 import io.etcdaws.model.PasswordRedactor;
 import io.etcdaws.model.advice.ManualPage;
 import io.etcdaws.model.advice.ProblemText;
+import io.etcdaws.model.advice.ShellCommand;
 import io.etcdaws.model.etcd.DatabaseQuota;
 import io.etcdaws.model.etcd.EtcdOptions;
 import io.etcdaws.model.etcd.NextEtcdStart;
@@ -21,6 +24,7 @@ import java.util.stream.Stream;
 /** The settings of a node, by name, before and after a run of {@code setup}. */
 public record SettingChanges(Map<String, String> before, Map<String, String> after) {
     private static final String TOKEN = "ETCD_AWS_ETCD_CLUSTER_TOKEN";
+    private static final String OF_BACKUP = "ETCD_AWS_(SNAPSHOT|CHANGES)_.+";
     private static final String CUT_OFF = "the other nodes could no longer talk to it";
     private static final String DATA_LOST = "it would not find its data";
 
@@ -121,13 +125,29 @@ public record SettingChanges(Map<String, String> before, Map<String, String> aft
         return before.isEmpty() ? whyFirstAreFatal(data) : whyChangeIsFatal(data);
     }
 
-    /** Why these options must not end the backup: they only leave its location out. */
-    public Optional<ProblemText> whyBackupIsDropped(SetupOptions options) {
-        String name = SetupOptions.BACKUP_SETTING;
-        return before.containsKey(name) && !after.containsKey(name) && !options.mentions(name)
-                ? Optional.of(ProblemText.unchanged("this node would no longer save backups. To keep them, add --set "
-                        + name + "=" + shown(name, before) + ". To turn them off, add --set " + name + "="))
-                : Optional.empty();
+    /**
+     * Why these options must not change the backup: they only leave its settings out. The defaults can end it, or delete its older files.
+     *
+     * @param option the text in front of each setting that the advice adds
+     */
+    public Optional<String> whyBackupIsChanged(SetupOptions options, String option) {
+        String location = SetupOptions.BACKUP_SETTING;
+        List<String> leftOut = before.keySet().stream()
+                .filter(name -> name.matches(OF_BACKUP) && !after.containsKey(name) && !options.mentions(name))
+                .sorted()
+                .toList();
+        if (leftOut.isEmpty() || (options.mentions(location) && !after.containsKey(location))) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                "settings of the backup are left out, so it could stop, or lose older files. To keep them, add"
+                        + leftOut.stream()
+                                .map(name -> " " + option + name + "=" + ShellCommand.quote(shown(name, before)))
+                                .collect(joining())
+                        + ". To remove them, add"
+                        + leftOut.stream()
+                                .map(name -> " " + option + name + "=")
+                                .collect(joining()));
     }
 
     private Optional<ProblemText> whyFirstAreFatal(StoredMemberFacts data) {

@@ -1,6 +1,7 @@
 package io.etcdaws.node.setup.commands;
 
 import io.etcdaws.node.rules.setup.EtcdHelp;
+import io.etcdaws.node.rules.setup.SettingChanges;
 import io.etcdaws.node.rules.setup.SetupOptions;
 import io.etcdaws.node.rules.setup.SetupOptionsValidator;
 import io.etcdaws.node.setup.SetupOptionsReader;
@@ -28,6 +29,7 @@ import java.util.stream.Stream;
 /** Checks the templates' parameter {@code Settings} on the operator's machine, before any node gets it. */
 public final class ForDeployCommand implements ReadOnlyCommand {
     private static final Option<String> SETTINGS = Option.text("--settings", "TEXT", "The settings, as for setup.");
+    private static final Option<String> EARLIER = Option.text("--earlier", "TEXT", "The settings that they replace.");
     private static final Option<Path> ETCD = Option.of(
             "--etcd-program", "FILE", Path::of, "The etcd of the nodes. It is not run: only the help in it is read.");
 
@@ -41,15 +43,17 @@ public final class ForDeployCommand implements ReadOnlyCommand {
     public CommandUsage usage() {
         return CommandUsage.of(
                         "setup for-deploy", "For scripts/deploy: check the parameter Settings, and print any warnings.")
-                .withOptions(SETTINGS, ETCD)
+                .withOptions(SETTINGS, EARLIER, ETCD)
                 .withExample("setup for-deploy --settings ETCD_AWS_CHANGES_RETENTION=72h", "Check one setting.");
     }
 
     @Override
     public CommandReport run(CommandSession session) throws IOException, UsageException {
-        SetupOptions options = SetupOptionsReader.of(
-                List.of(SETTINGS.name(), session.invocation().value(SETTINGS).orElse("")));
-        Optional<String> mistake = SetupOptionsValidator.first(options);
+        SetupOptions options = optionsOf(session.invocation().value(SETTINGS));
+        SettingChanges changes = new SettingChanges(
+                optionsOf(session.invocation().value(EARLIER)).settings(), options.settings());
+        Optional<String> mistake =
+                SetupOptionsValidator.first(options).or(() -> changes.whyBackupIsChanged(options, ""));
         if (mistake.isPresent()) {
             throw new UsageException(mistake.get());
         }
@@ -66,6 +70,10 @@ public final class ForDeployCommand implements ReadOnlyCommand {
             }
         }
         return CommandReport.of(warnings, Map.of("warnings", warnings));
+    }
+
+    private static SetupOptions optionsOf(Optional<String> settings) {
+        return SetupOptionsReader.of(List.of(SETTINGS.name(), settings.orElse("")));
     }
 
     private static EtcdHelp helpIn(Optional<Path> program) throws IOException {

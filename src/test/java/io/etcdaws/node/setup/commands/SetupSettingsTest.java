@@ -80,7 +80,7 @@ class SetupSettingsTest extends FreshMachineTest {
         setup.succeeds(backup + HTTPS);
         hasMemberWithTls();
 
-        setup.refuses("--metrics" + HTTPS, 1, "would no longer save backups. To keep them, add " + backup + ".");
+        setup.refuses("--metrics" + HTTPS, 1, "or lose older files. To keep them, add " + backup + ".");
         setup.succeeds(backup + " --metrics" + HTTPS);
         setup.succeeds("--again");
         assertTrue(host.read(NodePaths.SETTINGS).contains("s3://bucket/etcd"));
@@ -88,6 +88,22 @@ class SetupSettingsTest extends FreshMachineTest {
         setup.succeeds("--again --set ETCD_AWS_SNAPSHOT_LOCATION=");
         assertFalse(host.read(NodePaths.SETTINGS).contains("SNAPSHOT_LOCATION"));
         setup.succeeds(HTTPS.strip());
+    }
+
+    @Test
+    void aMemberShortensItsRetentionOnlyOnPurpose() throws IOException {
+        String backup = "--set ETCD_AWS_SNAPSHOT_LOCATION=s3://bucket/etcd";
+        String retention = " --set ETCD_AWS_CHANGES_RETENTION=";
+        setup.succeeds(backup + retention + "72h --set ETCD_AWS_COMPARE_INTERVAL_PER_GB=1h" + HTTPS);
+        hasMemberWithTls();
+
+        setup.refuses(backup + HTTPS, 1, "add" + retention + "72h. To remove them, add" + retention);
+        setup.succeeds(backup + retention + "72h" + HTTPS);
+        setup.succeeds(backup + retention + HTTPS);
+        assertFalse(host.read(NodePaths.SETTINGS).contains("RETENTION"));
+
+        setup.succeeds("--again" + retention + "72h");
+        setup.succeeds("--set ETCD_AWS_SNAPSHOT_LOCATION=" + HTTPS);
     }
 
     @Test
