@@ -6,7 +6,7 @@
 
   <groupId>io.etcdaws</groupId>
   <artifactId>etcd-aws</artifactId>
-  <version>0.9.0</version>
+  <version>0.10.0</version>
   <packaging>jar</packaging>
 
   <name>etcd-aws</name>
