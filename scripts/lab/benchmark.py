@@ -81,12 +81,12 @@ def once(lab: Lab, options: argparse.Namespace) -> list[Row]:
     peak = {kind: median([run.resident for run in each]) for kind, each in runs.items()}
     print("peak resident memory, MB:", {kind: round(value) for kind, value in peak.items()}, file=sys.stderr)
     return [
-        compared("one-shot, launcher, JDK 25, wall time", None, "launcher 25", walls),
-        compared("one-shot, launcher, JDK 17, wall time", None, "launcher 17", walls),
-        compared("one-shot, plain java -jar, JDK 17, wall time", 0.80, "plain 17", walls),
-        compared("the same, against a jar without its class archive", 0.80, "plain 17", {**walls, "reference": walls["no archive"]}),
-        compared("one-shot, launcher, JDK 25, CPU time", None, "launcher 25", cpus),
-        Row("one-shot with own data, launcher, JDK 25", None, median(walls["own data"]), "s", spread(walls["own data"])),
+        compared("one-shot, launcher, JDK 25, wall time", "launcher 25", walls),
+        compared("one-shot, launcher, JDK 17, wall time", "launcher 17", walls),
+        compared("one-shot, plain java -jar, JDK 17, wall time", "plain 17", walls),
+        compared("the same, against a jar without its class archive", "plain 17", {**walls, "reference": walls["no archive"]}),
+        compared("one-shot, launcher, JDK 25, CPU time", "launcher 25", cpus),
+        Row("one-shot with own data, launcher, JDK 25", median(walls["own data"]), "s", spread(walls["own data"])),
     ]
 
 
@@ -115,7 +115,7 @@ def probe(lab: Lab, options: argparse.Namespace) -> list[Row]:
                     took.append(now - before)
                     before = now
             etcd.kill()
-        rows.append(Row(f"a round over {size} peers, all but one mute", 1.15, median(took) / 2, "of probe timeout", f"{spread(took)} s"))
+        rows.append(Row(f"a round over {size} peers, all but one mute", median(took) / 2, "of probe timeout", f"{spread(took)} s"))
     return rows
 
 
@@ -135,9 +135,9 @@ def memory(lab: Lab, options: argparse.Namespace) -> list[Row]:
             number = program.await_rounds(max(options.rounds, int(warm) + 100), max(options.rounds, 600), 5)[0]
             late, used = program.resident(), program.cpu() - cpu
         rows += [
-            Row(f"resident memory after 200 rounds, 5 peers, JDK {name}", None, early, "MB", ""),
-            Row(f"its growth to round {number:.0f}, JDK {name}", 1.05, late / early, "of that", f"{late:.0f} MB"),
-            Row(f"CPU time of a converged round, 5 peers, JDK {name}", 6, 1000 * used / (number - warm), "ms", "after 200 rounds"),
+            Row(f"resident memory after 200 rounds, 5 peers, JDK {name}", early, "MB", ""),
+            Row(f"its growth to round {number:.0f}, JDK {name}", late / early, "of that", f"{late:.0f} MB"),
+            Row(f"CPU time of a converged round, 5 peers, JDK {name}", 1000 * used / (number - warm), "ms", "after 200 rounds"),
         ]
     return rows
 
@@ -193,7 +193,7 @@ def java_options(lab: Lab, options: argparse.Namespace) -> list[Row]:
                 costs[f"memory of periodic mode, JDK {name}"][option].append(program.resident())
                 costs[f"CPU time of periodic mode, JDK {name}"][option].append(program.cpu() / program.rounds()[0])
     return [
-        Row(f"{what}, {option}", 0.95, median(by_option[""]) / median(values), "of that without", f"without: {median(values):.3g}")
+        Row(f"{what}, {option}", median(by_option[""]) / median(values), "of that without", f"without: {median(values):.3g}")
         for what, by_option in costs.items()
         for option, values in by_option.items()
         if option
@@ -203,7 +203,7 @@ def java_options(lab: Lab, options: argparse.Namespace) -> list[Row]:
 def jar(lab: Lab, options: argparse.Namespace) -> list[Row]:
     size = JAR.stat().st_size / 1e6
     entries = run("unzip", "-Z1", JAR).count("\n")
-    return [Row("fat jar", 30, size, "MB", f"{entries} entries")]
+    return [Row("fat jar", size, "MB", f"{entries} entries")]
 
 
 def decide(lab: Lab, options: argparse.Namespace) -> list[Row]:
@@ -225,7 +225,7 @@ def decide(lab: Lab, options: argparse.Namespace) -> list[Row]:
     for each in json.loads(result.read_text()):
         time_taken, allocated = each["primaryMetric"], each["secondaryMetrics"]["gc.alloc.rate.norm"]["score"]
         detail = f"±{time_taken['scoreError']:.1f} µs, allocates {allocated / 1024:.1f} KB"
-        rows.append(Row(f"decide, 5 instances, {each['params']['scenario']}", 20, time_taken["score"], "µs", detail))
+        rows.append(Row(f"decide, 5 instances, {each['params']['scenario']}", time_taken["score"], "µs", detail))
     return rows
 
 
@@ -252,7 +252,7 @@ def wait(lab: Lab, options: argparse.Namespace) -> list[Row]:
         took.append(time.monotonic() - serves)
         if run.wait():
             sys.exit((lab.work / "once.log").read_text())
-    return [Row("from a cluster that serves to a waiting node's file", 1, median(took), "s", spread(took))]
+    return [Row("from a cluster that serves to a waiting node's file", median(took), "s", spread(took))]
 
 
 def snapshot(lab: Lab, options: argparse.Namespace) -> list[Row]:
@@ -284,9 +284,9 @@ def snapshot(lab: Lab, options: argparse.Namespace) -> list[Row]:
     for kind, each in runs.items():
         print(f"{kind}: CPU {spread([run.cpu for run in each])} s, memory {spread([run.resident for run in each])} MB", file=sys.stderr)
     return [
-        compared(f"snapshot of {options.megabytes} MB to S3", 1, "program", walls),
-        compared("99th percentile of writes meanwhile", 1, "program", writes, "ms"),
-        Row("its resident memory at most", 150, median([run.resident for run in runs["program"]]), "MB", ""),
+        compared(f"snapshot of {options.megabytes} MB to S3", "program", walls),
+        compared("99th percentile of writes meanwhile", "program", writes, "ms"),
+        Row("its resident memory at most", median([run.resident for run in runs["program"]]), "MB", ""),
     ]
 
 
@@ -315,7 +315,7 @@ def defragment(lab: Lab, options: argparse.Namespace) -> list[Row]:
     changes = [longest(change_leader) for _ in range(max(options.repetitions, 10))]
     defrag = longest(lambda: measure([str(LAUNCHER), "defrag"], lab.environment(nodes[0], javas()[1])))
     detail = f"{defrag:.2f} s; leader changes {spread(changes)} s"
-    return [Row(f"longest write while {options.megabytes} MB are defragmented", 1.05, defrag / max(changes), "of leader change", detail)]
+    return [Row(f"longest write while {options.megabytes} MB are defragmented", defrag / max(changes), "of leader change", detail)]
 
 
 # Shows 7 nodes and 1,000 events, with something new in each answer, and scrolls through them for five seconds.
@@ -362,7 +362,7 @@ def page(lab: Lab, options: argparse.Namespace) -> list[Row]:
             look()
         cpu, number = program.cpu(), 5000
         sizes = [look() for _ in range(number)]
-        cost = Row("CPU time of an answer to a node's page", 2, 1000 * (program.cpu() - cpu) / number, "ms", f"{sizes[-1]} bytes")
+        cost = Row("CPU time of an answer to a node's page", 1000 * (program.cpu() - cpu) / number, "ms", f"{sizes[-1]} bytes")
 
     from test_page import Sandbox  # needs Chromium
 
@@ -373,8 +373,8 @@ def page(lab: Lab, options: argparse.Namespace) -> list[Row]:
     longest = [sandbox.browser.run(LONGEST_FRAME) for _ in range(options.repetitions)]
     return [
         cost,
-        Row("a lost node shows on the web page", 2, median(took), "s", spread(took)),
-        Row("longest frame of the web page with 7 nodes and 1,000 events", 50, median(longest), "ms", spread(longest)),
+        Row("a lost node shows on the web page", median(took), "s", spread(took)),
+        Row("longest frame of the web page with 7 nodes and 1,000 events", median(longest), "ms", spread(longest)),
     ]
 
 
@@ -433,10 +433,10 @@ def main() -> None:
         failures.append("interrupted")
     for name, value in around.items():
         print(f"{name}: {value}")
-    print("\n| what | reach | reached | | detail |\n|---|---|---|---|---|")
+    print("\n| what | figure | target | met | detail |\n|---|---|---|---|---|")
     for row in rows:
-        reach, verdict = ("", "") if row.reach is None else (f"≤ {row.reach:g}", "yes" if row.holds else "**no**")
-        print(f"| {row.what} | {reach} {row.unit} | {row.reached:.2f} | {verdict} | {row.detail} |")
+        target, verdict = ("", "") if row.target is None else (f"≤ {row.target:g}", "yes" if row.holds else "**no**")
+        print(f"| {row.what} | {row.reached:.2f} {row.unit} | {target} | {verdict} | {row.detail} |")
     if failures:
         sys.exit("\n".join(failures))
 

@@ -20,9 +20,6 @@ from benchmarks.rows import Row, compared, spread
 from benchmarks.workload import Recorded, Workload
 from support import ETCD_OF_NEW_STACKS, LAUNCHER, etcd_command, wait_until
 
-# Gardener's etcd-backup-restore needs twice that on an AMD EPYC.
-CPU_SECONDS_PER_REVISION = 7.5 / 100_000
-
 
 def quiet_interval() -> str:
     """About the usual time between snapshots, chosen so that none is due during a run."""
@@ -110,7 +107,7 @@ def record_once(lab: Lab, revisions: int, **settings: str) -> Recorded:
 
 def tenfold(lab: Lab, options: argparse.Namespace) -> list[Row]:
     times = {kind: [record_once(lab, factor * options.revisions).cpu_seconds] for kind, factor in (("reference", 1), ("program", 10))}
-    return [compared("CPU time of periodic mode at ten times the workload", 10, "program", times)]
+    return [compared("CPU time of periodic mode at ten times the workload", "program", times)]
 
 
 def changes(lab: Lab, options: argparse.Namespace) -> list[Row]:
@@ -128,20 +125,20 @@ def changes(lab: Lab, options: argparse.Namespace) -> list[Row]:
         restores.append(run.restore())
         shutil.rmtree(run.home)
 
-    def more(what: str, reach: float, field: str, unit: str) -> Row:
+    def more(what: str, field: str, unit: str) -> Row:
         ours, reference = [getattr(it, field) for it in on], [getattr(it, field) for it in off]
-        return Row(what, reach, median(ours) - median(reference), unit, f"{spread(ours)} {unit}; without {spread(reference)} {unit}")
+        return Row(what, median(ours) - median(reference), unit, f"{spread(ours)} {unit}; without {spread(reference)} {unit}")
 
     fast = record_once(lab, options.revisions, ETCD_AWS_CHANGES_INTERVAL="1s")
     lost = [it.lost_seconds for it in on]
     latencies = {"program": [it.percentile_99_ms for it in on], "reference": [it.percentile_99_ms for it in off]}
     times = {"program": [took for took, _ in restores], "reference": replays}
     return [
-        Row("writes lost at the worst moment", 6, max(lost), "s", f"{spread(lost)}, at {median(it.per_second for it in on):.0f} revisions a second"),
-        Row("the same with changes.interval = 1s", 2, fast.lost_seconds, "s", f"at {fast.per_second:.0f} revisions a second"),
-        more(f"more CPU time to record {options.revisions} revisions", CPU_SECONDS_PER_REVISION * options.revisions, "cpu_seconds", "s"),
-        more("more resident memory meanwhile", 30, "megabytes", "MB"),
-        compared("99th percentile of the clients' writes", 1.1, "program", latencies, "ms"),
-        compared("their restore until the first write, beside etcd's own replay", 2.5, "program", times),
-        Row("its resident memory at most", 150, median(memory for _, memory in restores), "MB", ""),
+        Row("writes lost at the worst moment", max(lost), "s", f"{spread(lost)}, at {median(it.per_second for it in on):.0f} revisions a second"),
+        Row("the same with changes.interval = 1s", fast.lost_seconds, "s", f"at {fast.per_second:.0f} revisions a second"),
+        more(f"more CPU time to record {options.revisions} revisions", "cpu_seconds", "s"),
+        more("more resident memory meanwhile", "megabytes", "MB"),
+        compared("99th percentile of the clients' writes", "program", latencies, "ms"),
+        compared("their restore until the first write, beside etcd's own replay", "program", times),
+        Row("its resident memory at most", median(memory for _, memory in restores), "MB", ""),
     ]

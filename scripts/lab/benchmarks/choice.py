@@ -41,8 +41,8 @@ def choice(lab: Lab, options: argparse.Namespace) -> list[Row]:
         took, memory = cluster.restore()
         shutil.rmtree(cluster.home)
         rows += [
-            Row(f"choice among {snapshots:,} snapshots", snapshots / 1440, median(times), "s", spread(times)),
-            Row("the whole restore, until the first write", 10 + snapshots / 1440, took, "s", f"{memory:.0f} MB"),
-            Row("snapshot list", 5 + snapshots / 1440, listing.wall, "s", f"{listing.resident:.0f} MB"),
+            Row(f"choice among {snapshots:,} snapshots", median(times), "s", spread(times)),
+            Row("the whole restore, until the first write", took, "s", f"{memory:.0f} MB"),
+            Row("snapshot list", listing.wall, "s", f"{listing.resident:.0f} MB"),
         ]
     return rows

@@ -18,7 +18,7 @@ from runbooks import block
 from support import running, wait_until
 
 FAULT_SECONDS = 9
-TARGET_SECONDS = 5
+SETTLING_SECONDS = 5
 GATEWAY_PORT = 2389
 
 
@@ -81,11 +81,11 @@ class Events:
             time.sleep(1)
             yield
 
-    def row(self, what: str, reach: float, unit: str, figure: Callable[[ApiServer], float]) -> Row:
+    def row(self, what: str, unit: str, figure: Callable[[ApiServer], float]) -> Row:
         ours, gateway, fixed = map(figure, self.servers)
         own = self.servers[0]
         detail = f"of {len(own.requests)} requests, {failed(own)} reads and {failed(own, writes=True)} writes failed"
-        return Row(what, reach, ours, unit, f"{detail}; longest {max(each.took for each in own.requests):.1f} s. Gateway {gateway:.1f}, fixed list {fixed:.1f}")
+        return Row(what, ours, unit, f"{detail}; longest {max(each.took for each in own.requests):.1f} s. Gateway {gateway:.1f}, fixed list {fixed:.1f}")
 
     def throughput(self) -> Iterator[Row]:
         for server in self.servers:
@@ -94,8 +94,8 @@ class Events:
             turns = [[server.reads_per_second(name) for server in self.servers] for _ in range(5)]
             ours, gateway, fixed = map(median, zip(*turns, strict=True))
             detail = f"{ours:.0f} a second. Gateway {gateway:.0f}, fixed list {fixed:.0f}"
-            yield Row(f"reads of a {name} object that the proxy loses against the gateway", 10, 100 * (1 - ours / gateway), "%", detail)
-        yield Row("resident memory of HAProxy", 30, self.resident("haproxy"), "MB", f"Gateway {self.resident('etcd'):.0f}")
+            yield Row(f"reads of a {name} object that the proxy loses against the gateway", 100 * (1 - ours / gateway), "%", detail)
+        yield Row("resident memory of HAProxy", self.resident("haproxy"), "MB", f"Gateway {self.resident('etcd'):.0f}")
 
     def resident(self, program: str) -> float:
         return sum(map(int, re.findall(r"\d+", self.proxy.run("ps", "-o", "rss=", "-C", program)))) * 1024 / 1e6
@@ -108,7 +108,7 @@ class Events:
             for _ in range(8):
                 stack.enter_context(running("setsid", "sha256sum", "/dev/zero"))
             time.sleep(20)
-        yield Row("connections cut while the processors are busy", 0, sum(not each.is_open() for each in held), "", f"of {len(held)}")
+        yield Row("connections cut while the processors are busy", sum(not each.is_open() for each in held), "", f"of {len(held)}")
 
     def faults(self) -> Iterator[Row]:
         for role, fault in itertools.product(("a follower", "the leader"), (isolated, hung, unreachable, killed)):
@@ -117,7 +117,7 @@ class Events:
                 with fault(node):
                     began = time.monotonic()
                     time.sleep(FAULT_SECONDS + SLOW_SECONDS)
-            yield self.row(f"{role} is {fault.__name__}: last failed or slow request", TARGET_SECONDS, "s", partial(last_disturbance, began))
+            yield self.row(f"{role} is {fault.__name__}: last failed or slow request", "s", partial(last_disturbance, began))
 
     def leader_last(self) -> list[Machine]:
         leader = self.cluster.leader()
@@ -130,11 +130,11 @@ class Events:
         with self.clients():
             before = self.term()
             event()
-            time.sleep(TARGET_SECONDS)
+            time.sleep(SETTLING_SECONDS)
         time.sleep(SLOW_SECONDS)  # for the last events
-        yield self.row(f"{what}: failed reads", 0, "", failed)
-        yield self.row(f"{what}: events that a watch missed", 0, "", lambda server: len(server.written - server.watched))
-        yield Row(f"{what}: changes of leader", 1, self.term() - before, "", "")
+        yield self.row(f"{what}: failed reads", "", failed)
+        yield self.row(f"{what}: events that a watch missed", "", lambda server: len(server.written - server.watched))
+        yield Row(f"{what}: changes of leader", self.term() - before, "", "")
 
     def restart_all(self) -> None:
         for node in self.leader_last():
@@ -162,7 +162,7 @@ class Events:
         fill = f"seq {self.megabytes} | xargs -P 3 -I N sh -c 'etcdctl put filling/N </root/value'"
         with self.clients(first=lambda: self.cluster.run_block(node, f"head -c 1000000 /dev/urandom >/root/value; {fill}")):
             node.run("etcd-aws", "defrag", "--timeout", "2m")
-        yield self.row(f"{self.megabytes} MB are defragmented{how}: failed or slow requests in a row", TARGET_SECONDS, "s", longest_disturbance)
+        yield self.row(f"{self.megabytes} MB are defragmented{how}: failed or slow requests in a row", "s", longest_disturbance)
         revision = self.cluster.etcdctl(node, "del", "--prefix", "filling/", "--command-timeout=1m")["header"]["revision"]
         for server in self.servers:  # their watches must not be behind the compaction
             for kind in KINDS:

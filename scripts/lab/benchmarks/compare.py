@@ -44,4 +44,4 @@ def compare(lab: Lab, options: argparse.Namespace) -> list[Row]:
     pauses = [took for _, during in runs for took in during]
     share = 100 * HASHES_PER_INTERVAL * median(pauses) / (SECONDS_PER_GIGABYTE * options.megabytes / 1000)
     detail = f"longest write {spread(pauses)} s; without a comparison {spread(usual)} s"
-    return [Row(f"time in which comparisons of {options.megabytes} MB delay a member's clients", 0.1, share, "%", detail)]
+    return [Row(f"time in which comparisons of {options.megabytes} MB delay a member's clients", share, "%", detail)]

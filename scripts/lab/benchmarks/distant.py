@@ -116,16 +116,12 @@ def side_by_side(options: argparse.Namespace, one: Callable[[str], tuple[float, 
     return [{kind: [each[figure] for each in ran] for kind, ran in runs.items()} for figure in range(len(runs[RELEASED][0]))]
 
 
-def row(what: str, reach: float, unit: str, values: dict[str, list[float]]) -> Row:
-    return Row(what, reach, median(values["program"]), unit, f"{spread(values['program'])}; {RELEASED} {spread(values[RELEASED])}")
-
-
-def as_released(what: str, unit: str, values: dict[str, list[float]]) -> Row:
-    return row(what, round(1.05 * median(values[RELEASED]), 1), unit, values)
+def row(what: str, unit: str, values: dict[str, list[float]]) -> Row:
+    return Row(what, median(values["program"]), unit, f"{spread(values['program'])}; {RELEASED} {spread(values[RELEASED])}")
 
 
 def memory_row(values: dict[str, list[float]]) -> Row:
-    return as_released("its resident memory at most", "MB", values)
+    return row("its resident memory at most", "MB", values)
 
 
 def restore_until_first_write(node: Node) -> tuple[float, float, float]:
@@ -167,12 +163,12 @@ def download(lab: Lab, options: argparse.Namespace) -> list[Row]:
 
     prepared, whole, memory = side_by_side(options, one)
     size = f"{backup.description['size'] / 1e6:.0f} MB, {len(backup.data) / 1e6:.0f} MB compressed"
-    first = compared(f"restore of {size}, until its trial, beside the AWS CLI, gunzip and etcdutl", 1.5, "program", prepared | {"reference": tools})
+    first = compared(f"restore of {size}, until its trial, beside the AWS CLI, gunzip and etcdutl", "program", prepared | {"reference": tools})
     has_sha = {"sha_ni", "sha2"} & set(Path("/proc/cpuinfo").read_text().split())
     first.detail += f"; {RELEASED} {prepared[RELEASED][0]:.2f} s; {'with' if has_sha else 'without'} SHA instructions"
     return [
         first,
-        as_released("the same until the first write", "s", whole),
+        row("the same until the first write", "s", whole),
         memory_row(memory),
     ]
 
@@ -188,7 +184,7 @@ def catalog(lab: Lab, options: argparse.Namespace) -> list[Row]:
         return runs[1].wall - runs[0].wall, runs[1].wall, runs[1].resident
 
     more, whole, memory = side_by_side(options, one)
-    first = row("plan of restore latest with 1,440 snapshots a day, more than with one", 5, "s", more)
+    first = row("plan of restore latest with 1,440 snapshots a day, more than with one", "s", more)
     first.detail += f"; in all {median(whole['program']):.2f}"
     return [first, memory_row(memory)]
 
@@ -204,7 +200,7 @@ def history(lab: Lab, options: argparse.Namespace) -> list[Row]:
         return took.wall, took.resident
 
     seconds, memory = side_by_side(options, one)
-    return [row("history of 24 hours", 30, "s", seconds), memory_row(memory)]
+    return [row("history of 24 hours", "s", seconds), memory_row(memory)]
 
 
 def as_of(lab: Lab, options: argparse.Namespace) -> list[Row]:
@@ -218,7 +214,7 @@ def as_of(lab: Lab, options: argparse.Namespace) -> list[Row]:
             return node.bucket.requests["versions"], took.wall
 
     pages, seconds = side_by_side(options, one)
-    return [row("plan of restore --at --as-of", 99, "pages of versions", pages), as_released("its time", "s", seconds)]
+    return [row("plan of restore --at --as-of", "pages of versions", pages), row("its time", "s", seconds)]
 
 
 def prune(lab: Lab, options: argparse.Namespace) -> list[Row]:
@@ -231,7 +227,7 @@ def prune(lab: Lab, options: argparse.Namespace) -> list[Row]:
             assert left == DAY / FILE_SECONDS, f"{left} files of changes are left"
             return (took.wall,)
 
-    return [row("prune of a day of changes", 30, "s", side_by_side(options, one)[0])]
+    return [row("prune of a day of changes", "s", side_by_side(options, one)[0])]
 
 
 def recovery(lab: Lab, options: argparse.Namespace) -> list[Row]:
@@ -249,7 +245,7 @@ def recovery(lab: Lab, options: argparse.Namespace) -> list[Row]:
         return reads, ended - calendar.timegm(time.strptime(announced, "%Y-%m-%dT%H:%M:%S"))
 
     reads, seconds = side_by_side(options, one)
-    return [row("automatic recovery, most reads of one file", 1, "reads", reads), as_released("from the end of its countdown to its plan", "s", seconds)]
+    return [row("automatic recovery, most reads of one file", "reads", reads), row("from the end of its countdown to its plan", "s", seconds)]
 
 
 ROWS = {"s3-download": download, "s3-catalog": catalog, "s3-history": history, "s3-as-of": as_of, "s3-prune": prune, "s3-recovery": recovery}

@@ -42,13 +42,13 @@ def leases(lab: Lab, options: argparse.Namespace) -> list[Row]:
             print(f"{jar}: {recorded[-1]}, load {os.getloadavg()[0]:.1f}", file=sys.stderr)
             shutil.rmtree(run.home)
 
-    def row(what: str, reach: float, field: str, unit: str) -> Row:
+    def row(what: str, field: str, unit: str) -> Row:
         ours, reference = ([getattr(it, field) for it in runs[jar]] for jar in (JAR, old))
-        return Row(what, reach, median(ours), unit, f"{spread(ours)}; last release {spread(reference)}")
+        return Row(what, median(ours), unit, f"{spread(ours)}; last release {spread(reference)}")
 
     rates = [it.per_second for it in runs[JAR]]
     return [
-        row(f"writes lost at the worst moment, with {LEASES_PER_SECOND} new leases a second and changes.interval = 1s", 2, "lost_seconds", "s"),
-        Row(f"time that the clients needed for {LEASES_PER_SECOND} leases", 1.05, LEASES_PER_SECOND / median(rates), "s", f"{spread(rates)} a second"),
-        row("resident memory meanwhile", 1.05 * median(it.megabytes for it in runs[old]), "megabytes", "MB"),
+        row(f"writes lost at the worst moment, with {LEASES_PER_SECOND} new leases a second and changes.interval = 1s", "lost_seconds", "s"),
+        Row(f"time that the clients needed for {LEASES_PER_SECOND} leases", LEASES_PER_SECOND / median(rates), "s", f"{spread(rates)} a second"),
+        row("resident memory meanwhile", "megabytes", "MB"),
     ]

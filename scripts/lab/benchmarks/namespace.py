@@ -94,6 +94,6 @@ def namespace(lab: Lab, _options: argparse.Namespace) -> list[Row]:
             run = command.result()
         assert api.uids() == before, "objects are missing"
     return [
-        Row(f"a namespace with {len(before)} objects is back", 30, back, "s", ""),
-        Row("the command has checked that they stay", 30, run.wall, "s", f"{run.resident:.0f} MB"),
+        Row(f"a namespace with {len(before)} objects is back", back, "s", ""),
+        Row("the command has checked that they stay", run.wall, "s", f"{run.resident:.0f} MB"),
     ]

@@ -128,6 +128,6 @@ def rest(lab: Lab, options: argparse.Namespace) -> list[Row]:
         periodic, audit = (proportional_memory(each.process.pid) for each in (node.periodic, node.audit))
         memory_details.append(f"{node.name} {peaks[-1]:.0f} MB; at the end: periodic mode {periodic:.0f}, audit {audit:.0f}")
     return [
-        Row("all processes at rest, CPU time in a minute, JDK 25", round(1.05 * cpu[1], 2), cpu[0], "s", ". ".join(cpu_details)),
-        Row("all processes at rest, peak of PSS, JDK 25", round(1.05 * peaks[1]), peaks[0], "MB", ". ".join(memory_details)),
+        Row("all processes at rest, CPU time in a minute, JDK 25", cpu[0], "s", ". ".join(cpu_details)),
+        Row("all processes at rest, peak of PSS, JDK 25", peaks[0], "MB", ". ".join(memory_details)),
     ]

@@ -30,6 +30,6 @@ def own_data(lab: Lab, options: argparse.Namespace) -> list[Row]:
             (lab.work / "etcd-peers.lock").unlink(missing_ok=True)  # Otherwise the last start would seem to have failed.
             runs[kind].append(measure(command, environment))
     return [
-        compared("start with own data, against the last release", 1.05, "program", {kind: [it.wall for it in each] for kind, each in runs.items()}),
-        compared("the same, CPU time", 1.05, "program", {kind: [it.cpu for it in each] for kind, each in runs.items()}),
+        compared("start with own data, against the last release", "program", {kind: [it.wall for it in each] for kind, each in runs.items()}, target=1.05),
+        compared("the same, CPU time", "program", {kind: [it.cpu for it in each] for kind, each in runs.items()}, target=1.05),
     ]

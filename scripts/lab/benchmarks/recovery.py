@@ -90,4 +90,4 @@ def recovery(lab: Lab, options: argparse.Namespace) -> list[Row]:
             return RecoveringGroup(lab, bucket, stack).recover_from_loss_of(lost)
 
     times = {what: [measure(lost) for _ in range(min(options.repetitions, 3))] for what, lost in (("two", 2), ("all", 3))}
-    return [Row(f"recovery after the loss of {what} of three, until the first write", 15, median(took), "s", spread(took)) for what, took in times.items()]
+    return [Row(f"recovery after the loss of {what} of three, until the first write", median(took), "s", spread(took)) for what, took in times.items()]

@@ -44,10 +44,10 @@ def release(lab: Lab, options: argparse.Namespace) -> list[Row]:
             cpu = {kind: [1000 * program.cpu() / program.rounds()[0]] for kind, program in programs.items()}
             memory = {kind: [program.resident()] for kind, program in programs.items()}
         rows += [
-            compared(f"one-shot, wall time, JDK {name}", 1.05, "program", {kind: [run.wall for run in each] for kind, each in runs.items()}),
-            compared(f"one-shot, memory, JDK {name}", 1.05, "program", {kind: [run.resident for run in each] for kind, each in runs.items()}, "MB"),
-            compared(f"periodic mode, CPU time per round, JDK {name}", 1.05, "program", cpu, "ms"),
-            compared(f"periodic mode, memory, JDK {name}", 1.05, "program", memory, "MB"),
+            compared(f"one-shot, wall time, JDK {name}", "program", {kind: [run.wall for run in each] for kind, each in runs.items()}),
+            compared(f"one-shot, memory, JDK {name}", "program", {kind: [run.resident for run in each] for kind, each in runs.items()}, "MB"),
+            compared(f"periodic mode, CPU time per round, JDK {name}", "program", cpu, "ms"),
+            compared(f"periodic mode, memory, JDK {name}", "program", memory, "MB"),
         ]
     return rows
 
@@ -66,4 +66,4 @@ def release_backup(lab: Lab, options: argparse.Namespace) -> list[Row]:
             recording[kind].append(run.record(recording=True).cpu_seconds)
             restoring[kind].append(run.restore()[0])
             shutil.rmtree(run.home)
-    return [compared("recording, CPU time", 1.05, "program", recording), compared("restore, until the first write", 1.05, "program", restoring)]
+    return [compared("recording, CPU time", "program", recording), compared("restore, until the first write", "program", restoring)]

@@ -158,9 +158,9 @@ def restore(lab: Lab, options: argparse.Namespace) -> list[Row]:
     runs = [(large.by_hand(), *large.restore()) for _ in repetitions]
     times = {"reference": [run[0] for run in runs], "program": [run[1] for run in runs]}
     return [
-        Row("restore of a small database, until the first write", 10, median(quick), "s", spread(quick)),
-        compared(f"restore of {options.megabytes} MB, until the first write", 1.5, "program", times),
-        Row("its resident memory at most", 150, median(run[2] for run in runs), "MB", ""),
+        Row("restore of a small database, until the first write", median(quick), "s", spread(quick)),
+        compared(f"restore of {options.megabytes} MB, until the first write", "program", times, target=1.5),
+        Row("its resident memory at most", median(run[2] for run in runs), "MB", ""),
     ]
 
 
@@ -172,4 +172,4 @@ def go_back(lab: Lab, options: argparse.Namespace) -> list[Row]:
     for _ in range(min(options.repetitions, 3)):
         for kind, jar in jars.items():
             times[kind].append(disaster.go_back(jar))
-    return [compared(f"going back with {options.megabytes} MB, against the last release", 1.3, "program", times)]
+    return [compared(f"going back with {options.megabytes} MB, against the last release", "program", times, target=1.3)]

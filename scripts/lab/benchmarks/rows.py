@@ -11,17 +11,17 @@ from statistics import median
 
 @dataclass
 class Row:
-    """One line of the table. Lower values are better. A line without a target to reach only measures a figure."""
+    """One line of the table. Lower values are better. A line without a target only measures a figure."""
 
     what: str
-    reach: float | None
     reached: float
     unit: str
     detail: str
+    target: float | None = None
 
     @property
     def holds(self) -> bool:
-        return self.reach is None or self.reached <= self.reach
+        return self.target is None or self.reached <= self.target
 
 
 @dataclass
@@ -52,6 +52,6 @@ def spread(values: list[float]) -> str:
     return f"{median(values):.2f} ({min(values):.2f}–{max(values):.2f})"
 
 
-def compared(what: str, reach: float | None, kind: str, values: dict[str, list[float]], unit: str = "s") -> Row:
+def compared(what: str, kind: str, values: dict[str, list[float]], unit: str = "s", target: float | None = None) -> Row:
     ours, reference = values[kind], values["reference"]
-    return Row(what, reach, median(ours) / median(reference), "of reference", f"{spread(ours)} {unit}; reference {spread(reference)} {unit}")
+    return Row(what, median(ours) / median(reference), "of reference", f"{spread(ours)} {unit}; reference {spread(reference)} {unit}", target)

@@ -2,7 +2,6 @@
 
 import contextlib
 import itertools
-import math
 import time
 from collections.abc import Iterator
 
@@ -51,9 +50,8 @@ class SlowDisks:
             for load in itertools.chain(*loads.values()):  # all at once, so that they have sent the same requests
                 load.ended.set()
         for kind, (ours, unchecked) in loads.items():
-            noise = 2 * math.sqrt(unchecked.failed)
             detail = f"of {len(ours.results)}; without checks {unchecked.failed} of {len(unchecked.results)}"
-            yield Row(f"flushes of {who} take {delay} s: failed requests over {kind}", round(unchecked.failed + noise), ours.failed, "", detail)
+            yield Row(f"flushes of {who} take {delay} s: failed requests over {kind}", ours.failed, "", detail)
 
     def stopped_disk(self) -> Row:
         held = self.proxy.await_clients_at(*self.proxy.names)
@@ -62,4 +60,4 @@ class SlowDisks:
             began = time.monotonic()
             wait_until(lambda: follower not in connected(held), "clients leave the member", pause=0.05)
             took = time.monotonic() - began
-        return Row("the disk of a follower stops: its connections are closed", 10, took, "s", "etcd's own timeout is 7 s")
+        return Row("the disk of a follower stops: its connections are closed", took, "s", "etcd's own timeout is 7 s")

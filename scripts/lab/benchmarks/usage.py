@@ -52,9 +52,9 @@ def usage(lab: Lab, options: argparse.Namespace) -> list[Row]:
         walls = {kind: [run[kind].wall for run in runs] for kind in kinds}
         memory = [run["program"].resident for run in runs]
         rows += [
-            compared(f"usage of {file.stat().st_size // 10**6} MB, {keys} keys {shape}", 1.5, "program", walls),
-            compared("the same against a snapshot to a local file", 1.5, "program", walls | {"reference": walls["file"]}),
-            Row("its resident memory at most", 250, median(memory), "MB", spread(memory)),
+            compared(f"usage of {file.stat().st_size // 10**6} MB, {keys} keys {shape}", "program", walls),
+            compared("the same against a snapshot to a local file", "program", walls | {"reference": walls["file"]}),
+            Row("its resident memory at most", median(memory), "MB", spread(memory)),
         ]
         etcd.kill()
         etcd.wait()

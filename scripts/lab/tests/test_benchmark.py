@@ -15,7 +15,7 @@ import subprocess, sys
 import benchmark
 from benchmarks.rows import Row, measure
 benchmark.ROWS.update(
-    first=lambda lab, options: [Row("measured first", 2, 1, "s", "")],
+    first=lambda lab, options: [Row("measured first", 1, "s", "", target=2)],
     broken=lambda lab, options: [1 / 0],
     endless=lambda lab, options: measure(["sh", "-c", f"setsid sleep 600 & echo $! $$ >{options.json}.pids; wait"], {"PATH": "/usr/bin:/bin"}),
 )
