@@ -59,6 +59,26 @@ final class BlockedGroupSimulationTest {
     }
 
     @Test
+    void anUndecidedDisputeBeginsWithItsSmallestSide() {
+        KeptSchedule.of(
+                        871559180003974413L,
+                        5,
+                        Version.V3_5,
+                        300_000,
+                        Plan.Option.HOOKS,
+                        Plan.Option.DRAINING,
+                        Plan.Option.WARM_POOL,
+                        Plan.Option.SNAPSHOTS,
+                        Plan.Option.RECORDING,
+                        Plan.Option.WAIT_IF_BACKUP_EXISTS)
+                .at(40_987, Kind.REPLACE_BEHIND_FIREWALL, 1, 9)
+                .at(41_534, Kind.RETIRE_DEAD_BESIDE_CRASHES, 1, 5)
+                .at(42_402, Kind.SKIP_REVISIONS, 3, 36)
+                .assertReaches(
+                        "because of \\[i-00000005", "status begins with: the data of i-00000005 differs .*no majority");
+    }
+
+    @Test
     void aPauseIsNotBlamedForAForeignMember() {
         KeptSchedule.of(-2178881821933844682L, 3, Version.V3_4, 365_000, Plan.Option.DNS_NAMES)
                 .at(25_000, Kind.PAUSE_GROUP, 1, 84)

@@ -156,8 +156,7 @@ public record MemberDataComparison(List<Member> voters, List<Reading> readings, 
     /** Returns the condition that reports a difference, or empty if there is no difference. */
     public Optional<Condition> condition() {
         if (!disputing().isEmpty()) {
-            return Optional.of(
-                    undecided(names(disputing()) + " have different data, and no majority of the voters agrees"));
+            return Optional.of(undecided("the data of " + sides() + ", and no majority of the voters agrees"));
         }
         return differing().isEmpty()
                 ? Optional.empty()
@@ -167,6 +166,21 @@ public record MemberDataComparison(List<Member> voters, List<Reading> readings, 
                                 + ")",
                         "periodic mode on that node rebuilds its member. If it does not, see "
                                 + ManualPage.RUNBOOKS.section("The data of a member differs")));
+    }
+
+    /** Says who has the same data in a dispute. The smallest side comes first, because a fault most likely began there. */
+    private String sides() {
+        List<String> sides = readings.stream()
+                .filter(one -> readings.stream().anyMatch(one::contradicts))
+                .collect(Collectors.groupingBy(
+                        it -> List.of(it.point(), it.content()),
+                        Collectors.mapping(Reading::member, Collectors.toList())))
+                .values()
+                .stream()
+                .sorted(Comparator.<List<Member>>comparingInt(List::size).thenComparing(MemberDataComparison::names))
+                .map(MemberDataComparison::names)
+                .toList();
+        return sides.get(0) + " differs from that of " + String.join(" and of ", sides.subList(1, sides.size()));
     }
 
     static Condition undecided(String finding) {

@@ -42,7 +42,8 @@ class MemberDataComparisonTest {
     @CsvSource(delimiter = '|', textBlock = """
             a=1 b=1 c=1  | true  | 3 of 3 voters were compared, and agree at revision 20
             a=1 b=1 c=2  | false | the data of i-0000000c differs from that of the majority (i-0000000a, i-0000000b)
-            a=1 b=2 c=3  | false | i-0000000a, i-0000000b, i-0000000c have different data, and no majority
+            a=1 b=2 c=3  | false | the data of i-0000000a differs from that of i-0000000b and of i-0000000c, and no majority
+            a=1 b=1 c=2 d e | false | the data of i-0000000c differs from that of i-0000000a, i-0000000b, and no majority
             a=1 b=1 c    | false | not all voters could be compared
             a=1 b=1 c=2v | false | not all voters could be compared
             """)
