@@ -23,12 +23,14 @@ import io.etcdaws.it.RecordingTest;
 import io.etcdaws.it.RestoringTest;
 import io.etcdaws.membership.peersfile.LastEtcdStartFile;
 import io.etcdaws.membership.peersfile.RebuildHistory;
+import io.etcdaws.membership.peersfile.StartNoteFile;
 import io.etcdaws.model.DataDirectory.Identity;
 import io.etcdaws.model.OwnDataAgreement;
 import io.etcdaws.model.TrialStartResult;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.model.etcd.SnapshotId;
+import io.etcdaws.model.etcd.StartNote;
 import io.etcdaws.model.tag.OperatorPause;
 import io.etcdaws.platform.datadir.EtcdData;
 import io.etcdaws.platform.etcd.options.PeersFileFormat;
@@ -44,7 +46,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.awaitility.Awaitility;
@@ -195,21 +196,13 @@ final class FirstGroupLife {
     private void capturePause() throws IOException {
         first.run("pause", "--for", "2h", "--reason", "moving the disks", "--timeout", "2m")
                 .succeeded();
-        Map<String, String> tags = captureTags("paused.txt");
+        Map<String, String> tags = StoredFilesCapture.captureTags(group, "paused.txt");
         String[] pause = Objects.requireNonNull(tags.get(OperatorPause.TAG)).split(" ", -1);
         String[] seen =
                 Objects.requireNonNull(tags.get(OperatorPause.CONFIRMATION_TAG)).split(" ", 2);
         expect("pause", pause[0], pause[1], seen[1]);
         first.run("resume").succeeded();
-        captureTags("resumed.txt");
-    }
-
-    private Map<String, String> captureTags(String file) throws IOException {
-        Map<String, String> tags = new TreeMap<>(group.cloud().tags());
-        Files.write(
-                path("stored/" + file),
-                tags.entrySet().stream().map(Object::toString).toList());
-        return tags;
+        StoredFilesCapture.captureTags(group, "resumed.txt");
     }
 
     private void captureStoppedMember() throws IOException {
@@ -248,6 +241,8 @@ final class FirstGroupLife {
         marked.changesOf(cluster).markSuspect(new ChangeFileName(4, 5, SAMPLE_TIME, 0, false));
         marked.changesOf(cluster).writeGap(new ChangeFileName(6, 9, SAMPLE_TIME, 0, true), "etcd has compacted them");
         new DataDifferenceMarkerFile(marked.group(), own).write();
+        DataDifferenceMarkerFile.ofDoubt(marked.group(), own).write();
+        new StartNoteFile(path("stored/peers/etcd-peers"), StartNote.Kind.REFUSED).write(cluster, "");
 
         new RebuildHistory(path("stored/peers/etcd-peers")).add(MemberId.parseHex("a1"), SAMPLE_TIME);
         var trial = new TrialStartResult(TrialStartResult.Outcome.FAILS, "3.6.17", "wal: crc mismatch");

@@ -6,6 +6,7 @@ import static io.etcdaws.released.CapturedFiles.path;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import io.etcdaws.backup.rules.BackupHistories;
 import io.etcdaws.backup.store.DirectoryStore;
 import io.etcdaws.it.Certificates;
 import io.etcdaws.it.LabGroup;
@@ -19,6 +20,7 @@ import io.etcdaws.it.SecondCluster;
 import io.etcdaws.it.WholeProgramTest;
 import io.etcdaws.it.recovery.RecoveringGroup;
 import io.etcdaws.model.ClusterTag;
+import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.proxy.rules.HaproxyConfig;
 import java.io.IOException;
 import java.io.InputStream;
@@ -27,7 +29,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
@@ -172,6 +176,52 @@ class StoredFilesCapture extends WholeProgramTest {
                         unproven.toSeconds());
             }
         }
+    }
+
+    @Test
+    @Order(6)
+    void aFounderNamesASnapshotAndBeginsANewHistory() throws IOException {
+        LabGroup group = groupOf(1);
+        LabNode node = backedUp(group.node(0)).knowingItsData();
+        node.onceSucceeds();
+        expect("founded", (Object[]) captureBesidePeersFile(node, ".founded"));
+        captureTags(group, "founding.txt");
+
+        Path volume = directory.resolve("volume");
+        serve(node);
+        node.killEtcd();
+        Processes.run("cp -a --sparse=always " + node.dataDirectory() + " " + volume);
+        serve(node);
+        node.etcdctl("put", "key", "abandoned").succeeded();
+        node.run("snapshot", "save", "--name", "kept").succeeded();
+
+        node.killEtcd();
+        node.wipeData();
+        Files.move(volume, node.dataDirectory());
+        serve(node);
+        node.run("snapshot", "save").succeeded();
+        copy(store(), "stored/histories");
+        ClusterId cluster = ClusterId.parseHex(LabGroup.clusterId(node));
+        expect("histories", group.name(), cluster, BackupHistories.successorOf(cluster));
+
+        node.with("ETCD_AWS_MANAGEMENT_ADDRESS", "off").machine().periodic().enable();
+        Awaitility.await("the tag of the backup")
+                .until(() -> group.cloud().tags().containsKey("etcd-aws:backup"));
+        captureTags(group, "backed-up.txt");
+        node.close();
+    }
+
+    private static void serve(LabNode node) {
+        node.startEtcd();
+        LabGroup.awaitHealthy(List.of(node));
+    }
+
+    static Map<String, String> captureTags(LabGroup group, String file) throws IOException {
+        Map<String, String> tags = new TreeMap<>(group.cloud().tags());
+        Files.write(
+                path("stored/" + file),
+                tags.entrySet().stream().map(Object::toString).toList());
+        return tags;
     }
 
     private Path store() {
