@@ -199,7 +199,7 @@ public record HealthCollector(
                         / HASHED_BYTES_PER_SECOND);
         try {
             return input.with(Threads.within(
-                    "compare", limit, "the comparison took too long", () -> comparer.beforeVote(input.seen(), view)));
+                    "compare", limit, "the comparison took too long", () -> comparer.briefly(input.seen(), view)));
         } catch (IOException e) {
             Map<Member, String> unread = new HashMap<>();
             view.voters().forEach(voter -> unread.put(voter, FileErrors.describe(e)));

@@ -56,18 +56,27 @@ public record MemberHashComparer(MaintenanceClient client, Function<HostAddress,
 
     /** Compares all members that serve, including learners. It repeats an undecided comparison, because one lost answer must not hide a dispute. */
     public MemberDataComparison beforeVote(Observation seen, ClusterView view) {
-        Reader reader = new Reader(
-                seen,
-                view,
-                view.members().stream()
-                        .filter(it -> view.stateOf(it) instanceof PeerState.Serving)
-                        .toList());
+        Reader reader = ofAllServing(seen, view);
         MemberDataComparison result = reader.compare(false);
         for (int attempt = 1; attempt < ATTEMPTS && !PromotionComparisonRules.isDecidedBy(result); attempt++) {
             Threads.sleep(PAUSE);
             result = reader.compare(false);
         }
         return result;
+    }
+
+    /** Compares like {@link #beforeVote}, but first looks for a drifted revision, for which the hashes would wait seconds for each member. */
+    public MemberDataComparison briefly(Observation seen, ClusterView view) {
+        return ofAllServing(seen, view).compareDrifted().orElseGet(() -> beforeVote(seen, view));
+    }
+
+    private Reader ofAllServing(Observation seen, ClusterView view) {
+        return new Reader(
+                seen,
+                view,
+                view.members().stream()
+                        .filter(it -> view.stateOf(it) instanceof PeerState.Serving)
+                        .toList());
     }
 
     /** Compares the voters that serve, and stops as soon as a majority agrees and no answer differs. */
@@ -177,14 +186,14 @@ public record MemberHashComparer(MaintenanceClient client, Function<HostAddress,
 
         MemberDataComparison compare(boolean majorityIsEnough) {
             MemberDataComparison hashes = compareHashes(majorityIsEnough);
-            if (!hashes.differing().isEmpty()) {
-                return hashes;
-            }
+            return hashes.differing().isEmpty() ? compareDrifted().orElse(hashes) : hashes;
+        }
+
+        Optional<MemberDataComparison> compareDrifted() {
             return findDrift()
                     .map(drift -> drift.addTo(
                             new Reader(seen, view, drift.others()).compareHashes(false), version(drift.member())))
-                    .filter(MemberDataComparison::showsDifference)
-                    .orElse(hashes);
+                    .filter(MemberDataComparison::showsDifference);
         }
 
         private MemberDataComparison compareHashes(boolean majorityIsEnough) {

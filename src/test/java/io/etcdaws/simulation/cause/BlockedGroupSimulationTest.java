@@ -79,6 +79,25 @@ final class BlockedGroupSimulationTest {
     }
 
     @Test
+    void aNewVoterNamesAMemberThatHasSkippedRevisions() {
+        KeptSchedule.of(
+                        8752713552562678554L,
+                        4,
+                        Version.V3_5,
+                        65_000,
+                        Plan.Option.HOOKS,
+                        Plan.Option.ADDRESSES_REUSED,
+                        Plan.Option.DRAINING,
+                        Plan.Option.SNAPSHOTS,
+                        Plan.Option.RECORDING,
+                        Plan.Option.WAIT_IF_BACKUP_EXISTS)
+                .at(20_161, Kind.SKIP_REVISIONS, 2, 19)
+                .at(28_970, Kind.LOSE_DISK, 1, 33)
+                .assertReaches(
+                        "because of \\[i-00000003]", "i-00000002 +status begins with: the data of i-00000003 differs");
+    }
+
+    @Test
     void aPauseIsNotBlamedForAForeignMember() {
         KeptSchedule.of(-2178881821933844682L, 3, Version.V3_4, 365_000, Plan.Option.DNS_NAMES)
                 .at(25_000, Kind.PAUSE_GROUP, 1, 84)
