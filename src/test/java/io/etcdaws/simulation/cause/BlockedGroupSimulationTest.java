@@ -98,6 +98,19 @@ final class BlockedGroupSimulationTest {
     }
 
     @Test
+    void aMemberBehindACutIsNamedByItsCustomName() {
+        KeptSchedule.of(
+                        2342617368462869653L,
+                        3,
+                        Version.V3_5,
+                        365_000,
+                        Plan.Option.JOIN_AS_VOTER,
+                        Plan.Option.DNS_NAMES)
+                .at(25_000, Kind.CUT_ONE_WAY, 2, 336)
+                .assertReaches("because of .*etcd-3", "i-00000003 +status begins with: etcd-3 does not answer");
+    }
+
+    @Test
     void aPauseIsNotBlamedForAForeignMember() {
         KeptSchedule.of(-2178881821933844682L, 3, Version.V3_4, 365_000, Plan.Option.DNS_NAMES)
                 .at(25_000, Kind.PAUSE_GROUP, 1, 84)

@@ -109,7 +109,7 @@ record Blockers(Simulation world, SimulatedEtcd leader) {
                 .filter(one -> machines.stream()
                         .anyMatch(other -> !world.network.connected(one.address, other.address)
                                 && (isIsolated(one, machines) || !isIsolated(other, machines))))
-                .map(it -> it.id.value());
+                .flatMap(it -> Stream.concat(Stream.of(it.id.value()), it.givenName.stream()));
     }
 
     private boolean isIsolated(SimulatedInstance one, List<SimulatedInstance> machines) {
