@@ -50,13 +50,7 @@ public final class ForDeployCommand implements ReadOnlyCommand {
     @Override
     public CommandReport run(CommandSession session) throws IOException, UsageException {
         SetupOptions options = optionsOf(session.invocation().value(SETTINGS));
-        SettingChanges changes = new SettingChanges(
-                optionsOf(session.invocation().value(EARLIER)).settings(), options.settings());
-        Optional<String> mistake =
-                SetupOptionsValidator.first(options).or(() -> changes.whyBackupIsChanged(options, ""));
-        if (mistake.isPresent()) {
-            throw new UsageException(mistake.get());
-        }
+        refuse(SetupOptionsValidator.first(options));
         Map<String, String> environment = new HashMap<>(options.settings());
         environment.keySet().removeIf(name -> name.matches(OF_THE_NODE));
         Settings settings = Settings.load(PERIODIC, environment);
@@ -69,6 +63,8 @@ public final class ForDeployCommand implements ReadOnlyCommand {
                 check(options.etcdSettings(), help);
             }
         }
+        SetupOptions earlier = optionsOf(session.invocation().value(EARLIER));
+        refuse(new SettingChanges(earlier.settings(), options.settings()).whyBackupIsChanged(options, ""));
         return CommandReport.of(warnings, Map.of("warnings", warnings));
     }
 
@@ -91,7 +87,10 @@ public final class ForDeployCommand implements ReadOnlyCommand {
                         + SimilarNameFinder.clause(name, Settings.isVariable(own) ? List.of(own) : help.names()));
             }
         }
-        Optional<String> why = help.whyRefused(settings.keySet(), settings);
+        refuse(help.whyRefused(settings.keySet(), settings));
+    }
+
+    private static void refuse(Optional<String> why) throws UsageException {
         if (why.isPresent()) {
             throw new UsageException(why.get());
         }
