@@ -85,8 +85,7 @@ class SnapshotFaultsIT extends WholeProgramTest {
         Awaitility.await("the first part").until(requestHeld::isDone);
         Awaitility.await("the end of etcd's stream")
                 .atMost(Duration.ofSeconds(50))
-                .until(() -> Files.readString(node.directory().resolve("etcd.log"))
-                        .contains("successfully sent database snapshot"));
+                .until(() -> EtcdGateway.metric(node, "etcd_disk_backend_snapshot_duration_seconds_count") == 1);
         node.etcdctl("del", "--prefix", "large/").succeeded();
         node.etcdctl("compaction", "--physical", "32").succeeded();
         writeThirtyMegabytes(node);
