@@ -69,6 +69,10 @@ public record ClusterView(
         return Objects.requireNonNull(states.get(member.id()), "a member without a state");
     }
 
+    public boolean serves(Member member) {
+        return stateOf(member) instanceof PeerState.Serving;
+    }
+
     /** The peers that serve this cluster. Another cluster with the same token may have the same member ids. */
     public Stream<PeerState.Serving> servingAmong(List<PeerState> peers) {
         return peers.stream()

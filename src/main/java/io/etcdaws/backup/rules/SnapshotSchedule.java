@@ -4,7 +4,6 @@ import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.ObservedCluster;
 import io.etcdaws.model.OwnDataAgreement;
-import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeerState.Serving;
 import io.etcdaws.model.etcd.EtcdVersion;
 import io.etcdaws.model.etcd.Member;
@@ -44,7 +43,7 @@ public record SnapshotSchedule(int rank, boolean eligible) {
     /** Even without quorum, a member can provide a snapshot, and may have changes that are not saved yet. */
     private static List<Member> order(ClusterView view) {
         return view.voters().stream()
-                .filter(member -> view.stateOf(member) instanceof PeerState.Serving)
+                .filter(view::serves)
                 .sorted(Comparator.<Member, Boolean>comparing(member -> !view.healthy(member))
                         .thenComparing(view::leads)
                         .thenComparing(Member::id))

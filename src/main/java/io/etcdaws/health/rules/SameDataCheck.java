@@ -4,7 +4,6 @@ import io.etcdaws.membership.rules.comparison.ComparisonSchedule;
 import io.etcdaws.membership.rules.comparison.MemberDataComparison;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.Observation;
-import io.etcdaws.model.PeerState;
 import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.check.Condition;
@@ -86,9 +85,7 @@ public final class SameDataCheck {
             MemberDataComparison comparison, ClusterView view, HealthCheckInput input, FindingCollector found) {
         List<Member> agreeing = comparison.majority();
         if (!agreeing.isEmpty()
-                && view.voters().stream()
-                        .allMatch(voter ->
-                                agreeing.contains(voter) || !(view.stateOf(voter) instanceof PeerState.Serving))) {
+                && view.voters().stream().allMatch(voter -> agreeing.contains(voter) || !view.serves(voter))) {
             found.pass(
                     HealthCheckName.SAME_DATA,
                     agreeing.size() + " of " + view.voters().size() + " voters were compared, and agree at "

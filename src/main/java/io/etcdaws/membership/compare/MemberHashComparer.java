@@ -72,11 +72,7 @@ public record MemberHashComparer(MaintenanceClient client, Function<HostAddress,
 
     private Reader ofAllServing(Observation seen, ClusterView view) {
         return new Reader(
-                seen,
-                view,
-                view.members().stream()
-                        .filter(it -> view.stateOf(it) instanceof PeerState.Serving)
-                        .toList());
+                seen, view, view.members().stream().filter(view::serves).toList());
     }
 
     /** Compares the voters that serve, and stops as soon as a majority agrees and no answer differs. */
@@ -212,7 +208,7 @@ public record MemberHashComparer(MaintenanceClient client, Function<HostAddress,
             List<Reading> readings = new ArrayList<>();
             Map<Member, String> unread = new HashMap<>();
             view.voters().stream()
-                    .filter(voter -> !(view.stateOf(voter) instanceof PeerState.Serving))
+                    .filter(voter -> !view.serves(voter))
                     .forEach(voter ->
                             unread.put(voter, "it " + view.stateOf(voter).describe()));
             revision = PRESENT;

@@ -6,7 +6,6 @@ import io.etcdaws.model.MembershipChange;
 import io.etcdaws.model.MembershipChange.Add;
 import io.etcdaws.model.MembershipChange.Promote;
 import io.etcdaws.model.MembershipChange.Remove;
-import io.etcdaws.model.PeerState;
 import io.etcdaws.model.etcd.Member;
 import java.util.Optional;
 import java.util.function.Function;
@@ -46,7 +45,7 @@ public final class QuorumRules {
      */
     public static boolean needsNoLock(MembershipChange change, ClusterView view) {
         if (change instanceof Remove remove) {
-            return !(view.stateOf(remove.member()) instanceof PeerState.Serving)
+            return !view.serves(remove.member())
                     || view.votersExcept(remove.member()).stream().allMatch(view::isReachable);
         }
         return change instanceof Promote || (change instanceof Add add && add.learner());

@@ -2,7 +2,6 @@ package io.etcdaws.membership.rules.comparison;
 
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.Observation;
-import io.etcdaws.model.PeerState;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.model.time.MonotonicTime;
@@ -38,7 +37,7 @@ public record ComparisonSchedule(Duration round, Duration perGigabyte, Monotonic
         return seen.identity()
                 .filter(own -> own.cluster().equals(view.id()))
                 .flatMap(own -> view.find(own.member()))
-                .filter(own -> view.stateOf(own) instanceof PeerState.Serving);
+                .filter(view::serves);
     }
 
     /**
@@ -59,9 +58,7 @@ public record ComparisonSchedule(Duration round, Duration perGigabyte, Monotonic
     }
 
     private static List<Member> serving(ClusterView view) {
-        return view.voters().stream()
-                .filter(voter -> view.stateOf(voter) instanceof PeerState.Serving)
-                .toList();
+        return view.voters().stream().filter(view::serves).toList();
     }
 
     /**

@@ -172,11 +172,11 @@ public record MemberDataComparison(List<Member> voters, List<Reading> readings, 
     private String sides() {
         List<String> sides = readings.stream()
                 .filter(one -> readings.stream().anyMatch(one::contradicts))
-                .collect(Collectors.groupingBy(
-                        it -> List.of(it.point(), it.content()),
-                        Collectors.mapping(Reading::member, Collectors.toList())))
-                .values()
-                .stream()
+                .map(one -> readings.stream()
+                        .filter(one::agreesWith)
+                        .map(Reading::member)
+                        .toList())
+                .distinct()
                 .sorted(Comparator.<List<Member>>comparingInt(List::size).thenComparing(MemberDataComparison::names))
                 .map(MemberDataComparison::names)
                 .toList();
