@@ -38,6 +38,7 @@ class SnapshotFaultsIT extends WholeProgramTest {
     private final CompletableFuture<Void> requestHeld = new CompletableFuture<>();
     private final CompletableFuture<Void> bucketGoesOn = new CompletableFuture<>();
     private final HttpServer bucket = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+    private volatile boolean holdsListings = true;
 
     SnapshotFaultsIT() throws IOException {
         bucket.createContext("/", this::answer);
@@ -50,16 +51,17 @@ class SnapshotFaultsIT extends WholeProgramTest {
         bucket.stop(0);
     }
 
-    /** Accepts every upload, but holds each part and each listing. */
+    /** Accepts every upload, but holds each part. Its listings are empty. */
     private void answer(HttpExchange exchange) throws IOException {
         exchange.getRequestBody().readAllBytes();
         String query = String.valueOf(exchange.getRequestURI().getQuery());
-        if (query.contains("partNumber") || query.contains("list-type")) {
+        boolean isListing = query.contains("list-type");
+        if (query.contains("partNumber") || (isListing && holdsListings)) {
             requestHeld.complete(null);
             bucketGoesOn.join();
         }
-        byte[] body = (exchange.getRequestMethod().equals("POST") ? "<R><UploadId>1</UploadId><ETag>1</ETag></R>" : "")
-                .getBytes(StandardCharsets.UTF_8);
+        String upload = exchange.getRequestMethod().equals("POST") ? "<R><UploadId>1</UploadId><ETag>1</ETag></R>" : "";
+        byte[] body = (isListing ? "<ListBucketResult/>" : upload).getBytes(StandardCharsets.UTF_8);
         exchange.sendResponseHeaders(200, body.length == 0 ? -1 : body.length);
         exchange.getResponseBody().write(body);
         exchange.close();
@@ -80,12 +82,14 @@ class SnapshotFaultsIT extends WholeProgramTest {
         LabGroup group = groupOf(1, Etcd.CURRENT, "--quota-backend-bytes=" + 50 * MEGABYTE);
         LabNode node = usingBucket(group.serving().node(0));
         writeThirtyMegabytes(node);
+        holdsListings = false;
 
         var save = node.start("snapshot", "save");
         Awaitility.await("the first part").until(requestHeld::isDone);
         Awaitility.await("the end of etcd's stream")
                 .atMost(Duration.ofSeconds(50))
-                .until(() -> EtcdGateway.metric(node, "etcd_disk_backend_snapshot_duration_seconds_count") == 1);
+                .until(() -> Files.readString(node.directory().resolve("etcd.log"))
+                        .contains("successfully sent database snapshot"));
         node.etcdctl("del", "--prefix", "large/").succeeded();
         node.etcdctl("compaction", "--physical", "32").succeeded();
         writeThirtyMegabytes(node);
