@@ -20,6 +20,7 @@
   </licenses>
 
   <properties>
+    <!-- Nodes run the jar with the Java of their distribution, which is 17 on Debian 12. -->
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- A fixed time, so that two builds of one commit give the same jar. -->
@@ -34,20 +35,20 @@
     <gson.version>2.15.0</gson.version>
     <picocli.version>4.7.7</picocli.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <logback.version>1.6.8</logback.version>
+    <logback.version>1.6.10</logback.version>
     <jspecify.version>1.0.1</jspecify.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <prometheus.version>1.10.0</prometheus.version>
     <snakeyaml.version>2.7</snakeyaml.version>
 
     <junit.version>5.14.5</junit.version>
-    <archunit.version>1.5.0</archunit.version>
-    <awaitility.version>4.4.0</awaitility.version>
+    <archunit.version>1.5.1</archunit.version>
+    <awaitility.version>4.4.1</awaitility.version>
     <jazzer.version>0.30.0</jazzer.version>
     <jmh.version>1.37</jmh.version>
 
-    <errorprone.version>2.42.0</errorprone.version>
-    <nullaway.version>0.13.8</nullaway.version>
+    <errorprone.version>2.54.0</errorprone.version>
+    <nullaway.version>0.14.4</nullaway.version>
     <proguard.version>7.10.0</proguard.version>
     <asm.version>9.11.1</asm.version>
     <jdeb.version>1.15</jdeb.version>
@@ -353,15 +354,15 @@
         </plugin>
         <plugin>
           <artifactId>maven-install-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-deploy-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <artifactId>maven-site-plugin</artifactId>
-          <version>3.21.0</version>
+          <version>3.22.0</version>
         </plugin>
       </plugins>
     </pluginManagement>
@@ -369,7 +370,7 @@
     <plugins>
       <plugin>
         <artifactId>maven-enforcer-plugin</artifactId>
-        <version>3.6.2</version>
+        <version>3.8.0</version>
         <executions>
           <execution>
             <id>enforce</id>
@@ -379,10 +380,10 @@
             <configuration>
               <rules>
                 <requireMavenVersion>
-                  <version>[3.8.0,)</version>
+                  <version>[3.10.0,)</version>
                 </requireMavenVersion>
                 <requireJavaVersion>
-                  <version>[17,)</version>
+                  <version>[25,)</version>
                 </requireJavaVersion>
                 <requirePluginVersions/>
                 <banDuplicatePomDependencyVersions/>
@@ -404,7 +405,7 @@
       <plugin>
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
-        <version>2.46.1</version>
+        <version>3.12.0</version>
         <configuration>
           <java>
             <palantirJavaFormat>
@@ -419,18 +420,16 @@
 
       <plugin>
         <artifactId>maven-resources-plugin</artifactId>
-        <version>3.3.1</version>
+        <version>3.5.0</version>
       </plugin>
 
       <plugin>
         <artifactId>maven-compiler-plugin</artifactId>
-        <version>3.14.1</version>
+        <version>3.16.0</version>
         <configuration>
           <parameters>true</parameters>
           <proc>none</proc>
           <compilerArgs>
-            <!-- Suppresses the warning about sun.misc.Signal, which is the only way to handle SIGHUP. -->
-            <arg>-XDignore.symbol.file</arg>
             <!-- With invokedynamic, each string concatenation needs a bootstrap, which slows the start. -->
             <arg>-XDstringConcat=inline</arg>
           </compilerArgs>
@@ -439,7 +438,7 @@
 
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
-        <version>3.5.4</version>
+        <version>3.7.0</version>
         <configuration>
           <skip>${surefire.skip}</skip>
           <reportsDirectory>${surefire.reports}</reportsDirectory>
@@ -459,7 +458,7 @@
 
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
-        <version>3.5.0</version>
+        <version>3.5.1</version>
         <configuration>
           <forceCreation>true</forceCreation>
         </configuration>
@@ -676,7 +675,7 @@
 
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
-        <version>3.5.4</version>
+        <version>3.7.0</version>
         <configuration>
           <!-- Each process has its own emulated AWS and addresses. -->
           <forkCount>${it.forks}</forkCount>
@@ -711,6 +710,12 @@
     <!-- The static analysis: the formatter, all warnings of javac, Error Prone and NullAway. Run mvn -Panalysis test-compile. -->
     <profile>
       <id>analysis</id>
+      <!-- With a release, javac always warns about sun.misc.Signal, the only way to handle SIGHUP. The plain build checks the release. -->
+      <properties>
+        <maven.compiler.release/>
+        <maven.compiler.source>17</maven.compiler.source>
+        <maven.compiler.target>17</maven.compiler.target>
+      </properties>
       <build>
         <!-- In the same directory, the classes of a plain build would count as already checked. -->
         <directory>${project.basedir}/target/analysis</directory>
@@ -734,7 +739,8 @@
               <fork>true</fork>
               <proc combine.self="override"/>
               <compilerArgs combine.children="append">
-                <arg>-Xlint:all,-processing,-classfile,-serial</arg>
+                <arg>-XDignore.symbol.file</arg>
+                <arg>-Xlint:all,-options,-processing,-classfile,-serial</arg>
                 <arg>-Werror</arg>
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
@@ -785,7 +791,7 @@
           <plugin>
             <groupId>org.jacoco</groupId>
             <artifactId>jacoco-maven-plugin</artifactId>
-            <version>0.8.14</version>
+            <version>0.8.16</version>
             <configuration>
               <propertyName>surefire.agent</propertyName>
               <includes>

@@ -5,10 +5,6 @@ updates:
     schedule: { interval: monthly }
     groups:
       all: { patterns: ['*'] }
-    ignore:
-      # Newer ones do not run on the Java 17 of Debian 12.
-      - { dependency-name: 'com.google.errorprone:error_prone_core' }
-      - { dependency-name: 'com.uber.nullaway:nullaway' }
   - package-ecosystem: pip
     directory: /
     schedule: { interval: monthly }
@@ -22,12 +18,8 @@ updates:
     schedule: { interval: monthly }
     groups:
       all: { patterns: ['*'] }
-    ignore:
-      # Newer ones do not run on the Node.js of Debian 12.
-      - { dependency-name: '*eslint*', update-types: ['version-update:semver-major'] }
-      - { dependency-name: jsdom, update-types: ['version-update:semver-major'] }
   - package-ecosystem: github-actions
-    directory: /
+    directories: [/, /.github/actions/tools]
     schedule: { interval: monthly }
     groups:
       all: { patterns: ['*'] }

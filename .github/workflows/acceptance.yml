@@ -37,8 +37,9 @@ jobs:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
-      # The runner's image has Maven, and the AWS CLI with its Session Manager plugin.
-      - run: JAVA_HOME="${JAVA_HOME_17_X64:?}" mvn -B -ntp package -Dmaven.test.skip
+      # The runner's image has the AWS CLI with its Session Manager plugin.
+      - uses: ./.github/actions/tools
+      - run: mvn -B -ntp package -Dmaven.test.skip
       - uses: aws-actions/configure-aws-credentials@e6de054238d6b7531b4efff3b6587d9aade6a06c # v6.2.3
         with:
           role-to-assume: ${{ secrets.ACCEPTANCE_ROLE_ARN }}

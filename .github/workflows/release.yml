@@ -22,10 +22,11 @@ jobs:
     permissions:
       contents: read
     steps:
-      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates maven openjdk-17-jdk-headless rpm
+      - run: apt-get update && apt-get install -y --no-install-recommends bzip2 ca-certificates curl rpm
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
+      - uses: ./.github/actions/tools
       - run: scripts/developer/release "$GITHUB_REF_NAME"
       - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
         with:

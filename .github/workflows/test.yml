@@ -18,20 +18,13 @@ jobs:
   commit:
     runs-on: ubuntu-24.04
     timeout-minutes: 45
-    strategy:
-      fail-fast: false
-      matrix:
-        include:
-          - { java: 17, command: scripts/test --with-linters }
-          - { java: 25, command: scripts/test --suite commit }
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
-      # The runner's image has both JDKs, Maven, Python and shellcheck.
-      - run: |
-          export JAVA_HOME="${JAVA_HOME_${{ matrix.java }}_X64:?}"
-          PATH="$JAVA_HOME/bin:$PATH" ${{ matrix.command }}
+      - uses: ./.github/actions/tools
+      # The runner's image has shellcheck.
+      - run: scripts/test --with-linters
 
   all:
     if: inputs.all
@@ -42,14 +35,12 @@ jobs:
       image: debian:12
       options: --privileged
     steps:
-      - run: apt-get update && apt-get install -y --no-install-recommends ca-certificates git maven openjdk-17-jdk-headless
+      - run: apt-get update && apt-get install -y --no-install-recommends bzip2 ca-certificates curl git
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
           fetch-depth: 0 # the upgrade tests build the released commits
       # The files belong to the runner's user, and the container runs as root.
       - run: git config --global --add safe.directory "$PWD"
-      - uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0
-        with:
-          init-shell: none
+      - uses: ./.github/actions/tools
       - run: scripts/test --all

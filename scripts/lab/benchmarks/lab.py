@@ -164,5 +164,4 @@ class Program:
 
 def javas() -> tuple[str, str]:
     """A Java 17 and a Java 25."""
-    default = run(LAUNCHER, "--launcher-java").split(" ")[0]
-    return default, os.environ["JAVA_25"]
+    return os.environ["JAVA_17"], os.environ["JAVA_25"]

@@ -208,7 +208,7 @@ class RunningAccount(StackServer):
             self.resize(stack.name, capacity)
         return True
 
-    def await_signals(self, group: str) -> Generator[None, None, None]:
+    def await_signals(self, group: str) -> Generator[None]:
         while not all(signals := [self.fleet.signal(each["InstanceId"]) for each in self.members(group)]):
             yield
         assert set(signals) == {"SUCCESS"}, signals

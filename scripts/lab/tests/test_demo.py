@@ -22,7 +22,7 @@ class DemoTest(DirectoryTest):
         shutil.copytree(SCRIPTS, self.scripts, symlinks=True, ignore=shutil.ignore_patterns("*.py", "__pycache__"))
         self.stub("bin/java", 'printf "%s\\n" "$@"; [[ $* != *--script* ]] || cat "${@: -1}"')
         self.stub("bin/javac", "echo javac 25")
-        self.stub("bin/mvn", "echo Apache Maven 3.9.9")
+        self.stub("bin/mvn", "echo Apache Maven 3.10.3")
         for name in ("etcd", "etcdctl"):
             self.stub(f"programs/{name}", "echo etcd Version: 3.5.0")
 
@@ -47,8 +47,8 @@ class DemoTest(DirectoryTest):
     def etcd_of_commit(self):
         """The output of setup, which fails after etcd, because this copy has no packages for Python."""
         self.stub("bin/python3", "")
-        machine = self.scripts / "lab/tools/machine.sh"
-        write(machine, machine.read_text().replace("/usr/bin/python3 ", ""))
+        self.stub("bin/node", "echo v26.0.0")
+        self.stub("bin/npm", "")
         return self.start("lab/setup", "--commit", "--no-linters", code=None)
 
     def test_withoutAptEtcdIsDownloadedOnceAndBeforeTheBuild(self):
@@ -74,7 +74,7 @@ class DemoTest(DirectoryTest):
         self.machine()
         self.url += "/missing"
         self.assertRegex(self.etcd_of_commit(), r"set ETCD_RELEASES_URL\nsetup: with Go .*\n\Z")
-        self.stub("bin/go", "echo go1.26.0")
+        self.stub("bin/go", "echo go1.27.0")
         self.assertIn("building etcd", self.etcd_of_commit())
 
     def test_anArchiveWithAnotherSumIsNeitherKeptNorRun(self):
@@ -88,7 +88,7 @@ class DemoTest(DirectoryTest):
         self.stub("bin/javac", "echo javac 11.0.2")
         (self.directory / "bin/mvn").unlink()
         self.machine("gzip sha256sum")
-        self.assertRegex(self.start(code=1), r"\Ademo: missing: JDK 17.* has 11.0\ndemo: missing: Maven.*\ndemo: missing: the program tar\n\Z")
+        self.assertRegex(self.start(code=1), r"\Ademo: missing: JDK 25.* has 11.0\ndemo: missing: Maven.*\ndemo: missing: the program tar\n\Z")
 
     def test_aProgramThatFailsIsQuotedAndAnOldJdkHidesNothing(self):
         self.stub("bin/javac", "echo javac 11.0.2")

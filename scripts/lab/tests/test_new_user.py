@@ -1,4 +1,4 @@
-"""Runs the two commands of the README as a new user: without root, apt or Node.js, with JDK 25, an empty home, and a space in the path.
+"""Runs the two commands of the README as a new user: without root or apt, with an empty home, and a space in the path.
 
 etcd's archive comes from a local server. All else comes from the package registries, through this machine's network.
 """
@@ -20,7 +20,7 @@ mkdir -m 755 root upper work
 mount -t overlay overlay -o "lowerdir=$NEW_USER_ROOTFS,upperdir=upper,workdir=work" root
 mount -t proc proc root/proc
 for directory in /dev /sys; do mount --rbind $directory root$directory; done
-for file in /etc/{hosts,resolv.conf,pip.conf,maven/settings.xml,ssl/certs/{ca-certificates.crt,java/cacerts}}; do
+for file in /etc/{hosts,resolv.conf,pip.conf,ssl/certs/{ca-certificates.crt,java/cacerts}}; do
     [[ ! -e $file ]] || cp --remove-destination $file root$file
 done
 clone="/srv/my code/etcd-aws"
@@ -30,7 +30,7 @@ chroot root useradd user
 chroot root chown -R "$3:$3" /srv /home/user
 chroot --userspec="$3:$3" root env -i -C "$clone" HOME=/home/user PATH=/usr/bin LANG=C.UTF-8 "${@:4}"
 """
-IS_NEW = """[[ $UID != 0 && -z $(ls -A ~)$(command -v apt-get dpkg etcd go node shellcheck) && $(javac -version) == "javac 25"* ]]"""
+IS_NEW = """[[ $UID != 0 && -z $(ls -A ~)$(command -v apt-get dpkg etcd go shellcheck) && $(javac -version) == "javac 25"* ]]"""
 
 
 class NewUserTest(DirectoryTest):

@@ -180,8 +180,8 @@ class RunTest(DirectoryTest):
         for name in ("bash", "cat", "dirname", "grep", "readlink", "realpath", "sed"):
             (programs / name).symlink_to(shutil.which(name))
         said = run(self.command, code=1, PATH=str(programs), JAVA_HOME=str(programs))
-        self.assertRegex(said, r"missing: JDK 17.*\n.*missing: Maven.*\n(.*Python.*\n)?.*missing: the packages curl git openssl")
-        self.assertNotRegex(said, "Debian|shellcheck|npm")
+        self.assertRegex(said, r"missing: JDK 25.*\n.*missing: Maven.*\n.*Python.*\n.*Node.js.*\n.*npm\n.*missing: the packages curl git openssl")
+        self.assertNotRegex(said, "Debian|shellcheck")
         self.assertFalse((self.directory / "target").exists())
 
 

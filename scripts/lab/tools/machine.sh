@@ -11,7 +11,7 @@ may_have_debian_mirror() { has apt-get && [[ -e $DEBIAN_KEYS ]]; }
 
 # Prints a line if the program does not run, or if it is too old.
 require_version() { # WHAT MAJOR MINOR COMMAND...
-    local said pattern='(version "|javac |Maven |OpenSSL |etcd Version: )([0-9]+)\.?([0-9]*)'
+    local said pattern='(version "|javac |Maven |OpenSSL |etcd Version: |^v)([0-9]+)\.?([0-9]*)'
     if ! said=$("${@:4}" 2>&1); then
         if has "$4"; then echo "needs $1, but $4 fails: ${said//$'\n'/ }"; else echo "missing: $1"; fi
     elif [[ $said =~ $pattern ]] && ((BASH_REMATCH[2] * 100 + ${BASH_REMATCH[3]:-0} < $2 * 100 + $3)); then
@@ -34,17 +34,17 @@ require_cache() { require_writable "$LAB_HOME" "Set LAB_HOME to another director
 require_java() { require_version "Java 17 or newer${JAVA_HOME:+ in JAVA_HOME}" 17 0 "${JAVA_HOME:+$JAVA_HOME/bin/}java" -version; }
 
 require_build_tools() {
-    local jdk="JDK 17 or newer${JAVA_HOME:+ in JAVA_HOME} (apt: openjdk-17-jdk-headless or default-jdk-headless, dnf: java-devel, brew: openjdk)"
-    require_version "$jdk" 17 0 "${JAVA_HOME:+$JAVA_HOME/bin/}javac" -version | grep . || require_java
-    require_version "Maven 3.8 or newer (package maven)" 3 8 mvn -B --version
+    local jdk="JDK 25 or newer${JAVA_HOME:+ in JAVA_HOME} (apt: openjdk-25-jdk-headless, dnf: java-25-openjdk-devel, brew: openjdk)"
+    require_version "$jdk" 25 0 "${JAVA_HOME:+$JAVA_HOME/bin/}javac" -version | grep . || require_java
+    require_version "Maven 3.10 or newer" 3 10 mvn -B --version
     require_writable "$PWD/target" "Use a clone of your own"
 }
 
-# Prints the first Python that is new enough. The system's comes first, because a scratch root may not contain another one.
+# Prints the first Python that is new enough.
 find_python() {
     local python
-    for python in /usr/bin/python3 python3 python3.{14,13,12,11}; do
-        if "$python" -c 'import ensurepip, tomllib' 2>/dev/null; then command -v "$python" && return; fi
+    for python in python3 python3.15; do
+        if "$python" -c 'import ensurepip, sys; sys.exit(sys.version_info < (3, 15))' 2>/dev/null; then command -v "$python" && return; fi
     done
     return 1
 }

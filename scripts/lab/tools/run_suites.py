@@ -27,7 +27,7 @@ ENDING_SIGNALS = (signal.SIGTERM, signal.SIGINT, signal.SIGHUP)
 @dataclass(frozen=True)
 class Running:
     suite: Suite
-    process: "subprocess.Popen[bytes]"
+    process: subprocess.Popen[bytes]
     network: int
     started: float
 

@@ -29,7 +29,7 @@ def preparation(suites: list[Suite]) -> list[Suite]:
         # It leaves the classes alone, because the unit tests may already use them.
         Suite("jar", maven("package -Dmaven.resources.skip -Dmaven.main.skip -Dmaven.test.skip"), after=("classes",)),
         # The tests start the program hundreds of times. A class archive saves most of the CPU time of a start.
-        Suite("archive", f'ETCD_AWS_JAVA_HOME="$JAVA_25" JVM_JAR="$PWD/target/etcd-aws.jar" {ARCHIVE}', after=("tools", "jar")),
+        Suite("archive", make_archive(), after=("tools", "jar")),
     ]
     needed = {name for suite in suites for name in suite.after}
     for step in reversed(steps):
@@ -81,7 +81,16 @@ def slow_unit_tests(name: str, features: str, tags: str = "") -> Suite:
     return Suite(name, unit_tests(options), tuple(features.split()), after=("classes",))
 
 
-ARCHIVE = "JVM_ARCHIVE=target/etcd-aws.archive scripts/etcd-aws --launcher-archive"
+def make_archive(java: str = "$JAVA_25", archive: str = "etcd-aws") -> str:
+    settings = f'ETCD_AWS_JAVA_HOME="{java}" JVM_JAR="$PWD/target/etcd-aws.jar" JVM_ARCHIVE=target/{archive}.archive'
+    return f"{settings} scripts/etcd-aws --launcher-archive"
+
+
+def on_java_17(tag: str) -> str:
+    """The oldest Java that the jar runs on. The other suites use Java 25, which starts it fastest."""
+    java, archive = "$JAVA_17", "etcd-aws-17"
+    return f"{make_archive(java, archive)}; {integration_tests(tag, forks=2, java=java, archive=archive)}"
+
 
 # Debian's etcd needs no compiler. The suites of the features run the same tests with the etcd of new stacks.
 WITH_ETCD_OF_COMMIT = 'unset ETCD_37; PATH="$ETCD_OF_COMMIT/bin:$PATH"; '
@@ -99,6 +108,7 @@ THOROUGH = [
     Suite("thorough-unit", unit_tests(f"{ONE_PROCESS} -Dgroups=thorough"), ("commit",), after=("classes",)),
     Suite("thorough-scripts", python_tests("scripts", "and not linters and thorough"), ("commit", "deploy"), after=("tools",)),
     Suite("thorough-jar", WITH_ETCD_OF_COMMIT + integration_tests("thorough"), ("commit",)),
+    Suite("java-17", WITH_ETCD_OF_COMMIT + on_java_17("'capability&!thorough'"), ("commit",)),
 ]
 LINTERS = [
     # After the jar, because two runs of Maven must not download the same file at once.
