@@ -46,8 +46,7 @@ class TimeArchitectureTest {
                 usersOf(".*[.]Threads.REAL"));
     }
 
-    /** Finds calls, method references, and uses of a field. */
-    /** Without the sandbox, which uses the program only from outside. */
+    /** Finds calls, method references, and uses of a field. Leaves out the sandbox, which uses the program only from outside. */
     private static Set<String> usersOf(String member) {
         Predicate<String> isMeant = Pattern.compile(member).asMatchPredicate();
         return ArchitectureTest.PROGRAM.stream()

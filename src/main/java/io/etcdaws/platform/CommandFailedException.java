@@ -41,6 +41,7 @@ public class CommandFailedException extends Exception implements Problem.Source 
         this(exitCode, Problem.of(message));
     }
 
+    @SuppressWarnings("this-escape") // no subclass overrides initCause
     public CommandFailedException(ExitCode exitCode, Exception cause) {
         this(exitCode, cause instanceof Problem.Source it ? it.problem() : Problem.of(FileErrors.describe(cause)));
         initCause(cause);

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -62,7 +63,7 @@ record NodeStatus(
                 // The sandbox reports a frozen etcd itself, with its own command.
                 .filter(it -> !it.kind().equals("etcd-hangs"))
                 .map(it -> new Problem(it.message(), Fix.from(it.advice())));
-        Stream<Problem> waiting = Stream.ofNullable(decision)
+        Stream<Problem> waiting = Optional.ofNullable(decision).stream()
                 .map(it -> new Problem(it.why(), Fix.from(Objects.requireNonNullElse(it.advice(), List.of()))))
                 .filter(problem -> stuck && !problem.fix().isEmpty());
         return Stream.concat(found, waiting);

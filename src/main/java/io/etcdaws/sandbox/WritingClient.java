@@ -21,7 +21,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
-import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
@@ -111,7 +110,7 @@ final class WritingClient {
                         .map(body -> GSON.fromJson(body, Range.class)))
                 .findFirst()
                 .orElseThrow(() -> new SandboxException("no etcd has answered the read of the client's keys"));
-        long found = Stream.ofNullable(range.kvs())
+        long found = Optional.ofNullable(range.kvs()).stream()
                 .flatMap(List::stream)
                 .filter(pair -> expected.contains(pair.getOrDefault("key", "")))
                 .count();

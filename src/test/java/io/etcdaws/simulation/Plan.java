@@ -145,6 +145,7 @@ public record Plan(long seed, int nodes, Version version, Set<Option> options, L
         return draw(seed, fewest, most, false);
     }
 
+    @SuppressWarnings("DistinctVarargsChecker") // two draws differ
     private static Plan draw(long seed, int fewest, int most, boolean shipped) {
         SplittableRandom random = new SplittableRandom(seed);
         long spread = random.nextInt(3) == 0 ? EARLY : EARLY + SPREAD;

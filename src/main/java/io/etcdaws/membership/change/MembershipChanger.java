@@ -125,6 +125,7 @@ public final class MembershipChanger extends AbstractBehavior<MembershipChanger.
                         : new ChangeOutcome.Uncertain(tooLong + "; it was sent"));
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private Behavior<Command> finish(ChangeAttempt attempt, ChangeOutcome outcome) {
         // An attempt that timed out still ends later.
         running.filter(it -> it.attempt() == attempt).ifPresent(it -> {

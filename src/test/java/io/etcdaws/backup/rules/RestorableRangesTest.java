@@ -27,7 +27,7 @@ class RestorableRangesTest {
     }
 
     private static Stream<String> words(@Nullable String text) {
-        return Stream.ofNullable(text).flatMap(it -> Stream.of(it.split(" ")));
+        return text == null ? Stream.empty() : Stream.of(text.split(" "));
     }
 
     private static RestorableRanges of(@Nullable String snapshots, RecordedRevisions recorded) {

@@ -262,7 +262,7 @@ public final class AutomaticRecoveries extends Invariant {
 
     /** {@link LossCostsSeconds} excuses a member outside the group. The recovery knows the members, and needs no such excuse. */
     private Optional<SimulatedInstance> detachedVoterWith(Write write) {
-        return Stream.ofNullable(newest.get(write.cluster()))
+        return Optional.ofNullable(newest.get(write.cluster())).stream()
                 .flatMap(entry -> entry.state().voters().stream())
                 .flatMap(voter -> homeOf(voter).stream())
                 .filter(it -> !it.inGroup && !it.state.terminal())

@@ -54,6 +54,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** What a restore that runs and one that is only planned have in common: the store, etcd's tools, and the terminal. */
+@SuppressWarnings("ReferenceEquality") // a lock belongs to one process
 abstract class SimulatedPorts
         implements RestorePorts.Aws,
                 RestorePorts.Peers,

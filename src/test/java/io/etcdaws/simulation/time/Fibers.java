@@ -236,6 +236,7 @@ public final class Fibers implements Threads.Scheduler, AutoCloseable {
             toFiber.acquireUninterruptibly();
         }
 
+        @SuppressWarnings("deprecation") // Java 17 has no threadId
         long processorNanos() {
             return ManagementFactory.getThreadMXBean().getThreadCpuTime(thread.getId());
         }
