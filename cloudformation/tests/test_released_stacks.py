@@ -8,7 +8,6 @@ import importlib.metadata
 import itertools
 import json
 import re
-import runpy
 import unittest
 from collections.abc import Iterator
 from fnmatch import fnmatchcase
@@ -112,7 +111,7 @@ def parameters_of_update(release: str, stack: Rendering) -> dict[str, Any]:
 def schema_files() -> dict[str, Path]:
     """cfn-lint's schema of each resource type. Importing cfn-lint would take longer than all these tests."""
     schemas = Path(importlib.metadata.distribution("cfn-lint").locate_file("cfnlint/data/schemas"))
-    return {kind: schemas / f"resources/{name}.json" for kind, name in runpy.run_path(str(schemas / "providers/us_east_1.py"))["types"].items()}
+    return {kind: schemas / f"resources/{name}.json" for kind, name in json.loads((schemas / "providers/us-east-1.json").read_text()).items()}
 
 
 @functools.cache
