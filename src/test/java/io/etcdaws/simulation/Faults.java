@@ -199,6 +199,7 @@ final class Faults {
             case RECOVER_BEFORE_TAG -> machine.recoveryBeforeTag = millis;
             case START_BEFORE_TAG -> machine.startBeforeTag = millis;
             case ASK_JUST_BEFORE_SNAPSHOT -> world.moments.askJustBeforeSnapshot();
+            case PAUSE_WHEN_RECOVERED -> world.recoveryFaults.pauseWhenRecovered = millis;
             case LOSE_ALL -> machines.forEach(aws::terminate);
             case REPLACE_GROUP -> {
                 aws.removeTag();

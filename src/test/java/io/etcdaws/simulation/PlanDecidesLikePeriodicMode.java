@@ -50,7 +50,7 @@ final class PlanDecidesLikePeriodicMode extends Invariant {
         }
     }
 
-    private static Optional<String> difference(Observation seen, DecisionPolicy policy) {
+    static Optional<String> difference(Observation seen, DecisionPolicy policy) {
         Decision periodic = Decider.decide(seen, policy);
         Observation fresh = knowingOnly(List.of(), seen);
         Decision planned = PlanRules.decide(fresh, policy);

@@ -325,7 +325,9 @@ public record Step(long at, Kind kind, int who, int amount) {
         /** The next restore on the machine holds its tag back for up to that many seconds, until a one-shot run has read the old tag. */
         START_BEFORE_TAG,
         /** An operator asks for a time just before a write, which a snapshot has read less than two seconds later. */
-        ASK_JUST_BEFORE_SNAPSHOT
+        ASK_JUST_BEFORE_SNAPSHOT,
+        /** The next automatic recovery is paused for that many seconds, as soon as its data is in place. */
+        PAUSE_WHEN_RECOVERED
     }
 
     @Override

@@ -58,7 +58,8 @@ public final class LostClusterComesBack extends Invariant {
             Kind.REBOOT_IN_RECOVERY,
             Kind.TERMINATE_IN_RECOVERY,
             Kind.RELOAD_IN_RECOVERY,
-            Kind.PAUSE_IN_RECOVERY);
+            Kind.PAUSE_IN_RECOVERY,
+            Kind.PAUSE_WHEN_RECOVERED);
 
     private final Simulation world;
 

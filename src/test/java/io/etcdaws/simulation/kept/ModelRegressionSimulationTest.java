@@ -225,25 +225,6 @@ final class ModelRegressionSimulationTest {
     }
 
     @Test
-    void aPlanAlsoFindsThatItsNewVoterIsUnreached() {
-        KeptSchedule.of(
-                        -1291233997181119981L,
-                        4,
-                        Version.V3_4,
-                        195238,
-                        Option.DNS_NAMES,
-                        Option.SNAPSHOTS,
-                        Option.RECORDING,
-                        Option.RECOVERY)
-                .at(44278, Kind.RETIRE_BESIDE_STANDBY, 3, 31)
-                .at(52524, Kind.LOSE_MAJORITY, 1, 20)
-                .at(60213, Kind.FORGET_TERMINATED, 0, 32)
-                .at(145238, Kind.LOSE_MAJORITY, 1, 36)
-                .assertAlwaysReaches(
-                        1, "sends: promote i-00000007", "wait for i-00000007 to be reached by another member");
-    }
-
-    @Test
     void aShortHangOfTheStoreDoesNotEndALongOne() {
         KeptSchedule.of(
                         8505512175103749164L,

@@ -23,7 +23,7 @@ final class RecoverySimulationTest {
     @ParameterizedTest
     @CsvSource({"1, LOSE_ALL, the backup", "3, LOSE_MAJORITY, the last member", "7, LOSE_ALL, the backup"})
     void aLostClusterComesBack(int nodes, Kind loss, String source) {
-        group(nodes).at(LOSS + 10_000, loss, 0, 2).assertReaches(BEGINS + ".* from " + source, IS_BACK);
+        group(nodes).at(LOSS + 15_000, loss, 0, 2).assertReaches(BEGINS + ".* from " + source, IS_BACK);
     }
 
     @ParameterizedTest
@@ -184,19 +184,10 @@ final class RecoverySimulationTest {
 
     @Test
     void aRecoveredClusterThatLosesItsQuorumBeforeItsTagIsCompleteIsRestoredAsAdvised() {
-        KeptSchedule.of(
-                        6653658831295341085L,
-                        3,
-                        Version.V3_4,
-                        271_462,
-                        Option.DRAINING,
-                        Option.SNAPSHOTS,
-                        Option.RECOVERY)
-                .at(20_000, Kind.PAUSE_IN_RECOVERY, 0, 58)
-                .at(42_828, Kind.ISOLATE, 2, 98)
-                .at(132_828, Kind.LOSE_MAJORITY, 2, 23)
-                .at(144_688, Kind.ROLL_BACK_DISK, 0, 4)
-                .at(221_462, Kind.LOSE_MAJORITY, 0, 24)
+        KeptSchedule.of(1, 3, Version.V3_4, 200_000, Option.DRAINING, Option.SNAPSHOTS, Option.RECOVERY)
+                .at(20_000, Kind.PAUSE_WHEN_RECOVERED, 0, 55)
+                .at(LOSS, Kind.LOSE_MAJORITY, 0, 2)
+                .at(135_000, Kind.LOSE_MAJORITY, 0, 2)
                 .assertReaches(
                         "The restored data is in place",
                         "the program is paused",

@@ -60,6 +60,7 @@ final class RecoveryRun extends SimulatedPorts implements RestorePortsProvider {
         world.recoveries.finishes(program, data.cluster);
         world.each(invariant -> invariant.restores(data.cluster, false, taggedAt));
         world.moments.placed(data);
+        world.recoveryFaults.placed(program);
         world.losses.placed(Objects.requireNonNull(data.committed), machine, any -> false, OptionalLong.empty());
     }
 

@@ -15,6 +15,9 @@ public final class RecoveryFaults {
     private final Deque<Step> waiting = new ArrayDeque<>();
     private int steps;
 
+    /** In milliseconds. See {@code Step.Kind#PAUSE_WHEN_RECOVERED}. */
+    public long pauseWhenRecovered;
+
     public RecoveryFaults(Simulation world) {
         this.world = world;
     }
@@ -46,6 +49,15 @@ public final class RecoveryFaults {
             }
         });
         return true;
+    }
+
+    /** A recovery has put its data in place. */
+    public void placed(Program program) {
+        long millis = pauseWhenRecovered;
+        pauseWhenRecovered = 0;
+        if (millis > 0) {
+            world.time.after(500, () -> program.pause(millis));
+        }
     }
 
     private void apply(Step step, Program program) {
