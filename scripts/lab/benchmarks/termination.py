@@ -21,13 +21,13 @@ def descendants(process: int) -> list[int]:
 @contextmanager
 def ending_on_signal() -> Iterator[None]:
     """A signal raises KeyboardInterrupt, so that each row cleans up. The processes that are left after that are killed."""
-    started: list[int] = []
+    started: dict[int, int] = {}
 
     def interrupt(*_: object) -> None:
-        # They are noted now, because those whose parent ends are no descendants any more. A descriptor cannot name a later process.
+        # They are noted now, because those whose parent ends are no descendants any more. An open directory cannot name a later process.
         for process in descendants(os.getpid()):
-            with suppress(ProcessLookupError):
-                started.append(os.pidfd_open(process))
+            with suppress(OSError):
+                started[process] = os.open(f"/proc/{process}", os.O_DIRECTORY)  # not each build of Python has pidfd_open
         raise KeyboardInterrupt
 
     for each in (signal.SIGTERM, signal.SIGINT):
@@ -35,6 +35,7 @@ def ending_on_signal() -> Iterator[None]:
     try:
         yield
     finally:
-        for descriptor in started:
-            with suppress(ProcessLookupError):
-                signal.pidfd_send_signal(descriptor, signal.SIGKILL)
+        for process, directory in started.items():
+            with suppress(OSError):
+                os.stat("stat", dir_fd=directory)
+                os.kill(process, signal.SIGKILL)

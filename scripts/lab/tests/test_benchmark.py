@@ -46,5 +46,6 @@ class BenchmarkTest(DirectoryTest):
         file = self.directory / "rows.pids"
         started = wait_until(lambda: file.exists() and file.read_text().split(), "the row has started its processes")
         process.terminate()
-        self.assertEqual(1, process.communicate()[0].count("| measured first |"))
+        said = process.communicate()[0]
+        self.assertEqual(1, said.count("| measured first |"), said)
         wait_until(lambda: not any(is_running(each) for each in started), "its processes have ended", 30)
