@@ -90,6 +90,17 @@ class StuckClusterTest {
         assertEquals(elsewhere, fix.contains("Run on an instance of the group:"), fix);
     }
 
+    @ParameterizedTest
+    @CsvSource({"voter, voter", "voter not-serving, voter unreadable"})
+    void anAbandonedRestoreIsAdvisedOnceWhileTheOldClusterStillServes(String a, String b) {
+        Scene scene = Scene.running("a", "a " + a, "b " + b, "c voter leader")
+                .tag("replacing c2 on i-0000000f replaces c1 data:c1:56");
+
+        assertEquals(
+                List.of("etcd-aws snapshot restore latest --revision 56@c1 --replace"),
+                lines(fix(scene, HealthCheckName.CLUSTER, HealthCheckName.TAG)));
+    }
+
     @Test
     void aRestoreIsTheCauseIfTheOldMembersStopDuringTheProbes() {
         Scene scene = Scene.running("a", "a voter not-serving", "b voter unreadable", "c voter leader")
