@@ -79,8 +79,6 @@ class ImageTest(DirectoryTest):
 
     @classmethod
     def setUpClass(cls) -> None:
-        cls.aws = Aws("etcd", "127.85.0", 1)
-        cls.addClassCleanup(cls.aws.stop)
         with tempfile.TemporaryDirectory() as context:
             os.mkdir(f"{context}/target")
             shutil.copy(JAR, f"{context}/target/etcd-aws.jar")
@@ -99,6 +97,9 @@ class ImageTest(DirectoryTest):
     def setUp(self) -> None:
         super().setUp()
         self.directory.chmod(0o755)
+        # A group forms its cluster only once.
+        self.aws = Aws("etcd", "127.85.0", 1)
+        self.addCleanup(self.aws.stop)
 
     def once(self, *options: str, code: int = 0) -> str:
         metadata = self.aws.instances[0]["metadata"]
