@@ -27,7 +27,7 @@ def ending_on_signal() -> Iterator[None]:
         # They are noted now, because those whose parent ends are no descendants any more. An open directory cannot name a later process.
         for process in descendants(os.getpid()):
             with suppress(OSError):
-                started[process] = os.open(f"/proc/{process}", os.O_DIRECTORY)  # not each build of Python has pidfd_open
+                started[process] = os.open(f"/proc/{process}", os.O_DIRECTORY)  # some builds of Python lack pidfd_open
         raise KeyboardInterrupt
 
     for each in (signal.SIGTERM, signal.SIGINT):
