@@ -5,6 +5,7 @@ import static io.etcdaws.it.RecordingTest.etcdctl;
 import static io.etcdaws.released.CapturedFiles.copy;
 import static io.etcdaws.released.CapturedFiles.expect;
 import static io.etcdaws.released.CapturedFiles.path;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.backup.rules.ChangeFileName;
@@ -217,7 +218,7 @@ final class FirstGroupLife {
         expect("last-start", (Object[]) StoredFilesCapture.captureBesidePeersFile(first, ".start"));
         expect("last-entry", StoredFilesCapture.captureBesidePeersFile(first, ".entry")[2]);
         StoredFilesCapture.captureData(first, "data");
-        second.run("snapshot", "save").succeeded();
+        assertEquals(7, second.run("snapshot", "save").exitCode(), "a snapshot without quorum");
         captureOtherSnapshot(
                 it -> it.revision() == 5 && it.provenance().whyUnconfirmed().isPresent());
         first.machine().boot();
