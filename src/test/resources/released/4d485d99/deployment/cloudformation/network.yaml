@@ -1,0 +1,1 @@
+../../../75dae59c/deployment/cloudformation/network.yaml

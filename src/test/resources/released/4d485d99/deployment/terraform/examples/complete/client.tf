@@ -1,0 +1,1 @@
+../../../../../ac3d14d0/deployment/terraform/examples/complete/client.tf

@@ -1,0 +1,1 @@
+../../../../../590dd1c4/deployment/terraform/examples/complete/software.tf

@@ -1,0 +1,1 @@
+../../../../../67242f7f/deployment/terraform/modules/members/group.tf

@@ -1,0 +1,1 @@
+../../../../../4edcd41f/deployment/terraform/modules/members/security_groups.tf
