@@ -32,7 +32,7 @@ def choice(lab: Lab, options: argparse.Namespace) -> list[Row]:
     rows = []
     alone = [f"{javas()[1]}/bin/java", "-Xmx42m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-cp", f"{ROOT}/target/test-classes:{JAR}"]
     for snapshots in (1440, 14_400):
-        times = [float(run(*alone, "io.etcdaws.backup.rules.restore.LargeBackup", str(snapshots))) for _ in range(options.repetitions)]
+        times = [float(run(*alone, "io.etcdaws.backup.restore.rules.LargeBackup", str(snapshots))) for _ in range(options.repetitions)]
         (node,) = lab.group(1)
         cluster = Run(lab, node, 1000)
         cluster.record(recording=True)

@@ -32,5 +32,5 @@ class LintTest(DirectoryTest):
         self.assertIn("lint: failed: shellcheck ruff mypy eslint tsc\n", self.lint(files, code=1))
 
     def test_oldFilesAreExemptAndTestsNeedNoTypes(self):
-        files = {"scripts/lab/nodes.py": UNUSED_IMPORT, "src/main/resources/io/etcdaws/view/page.js": "missing();\n", "scripts/lab/test_new.py": UNTYPED}
+        files = {"scripts/lab/nodes.py": UNUSED_IMPORT, "src/main/resources/io/etcdaws/page/page.js": "missing();\n", "scripts/lab/test_new.py": UNTYPED}
         self.assertIn("lint: ruff checks 1 files", self.lint(files, code=0))

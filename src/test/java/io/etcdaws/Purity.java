@@ -74,7 +74,7 @@ final class Purity extends ArchCondition<JavaClass> {
     private static boolean isPure(JavaAccess<?> access) {
         JavaClass owner = access.getTargetOwner();
         String member = signature(access.getTarget());
-        if (owner.isArray() || owner.getPackageName().matches("io\\.etcdaws\\.(model|\\w+\\.rules)(\\..*)?")) {
+        if (owner.isArray() || owner.getPackageName().matches("io\\.etcdaws\\.(model|[\\w.]+\\.rules)(\\..*)?")) {
             // A member that cannot be resolved is inherited from the JDK.
             return access.getTarget()
                             .resolveMember()

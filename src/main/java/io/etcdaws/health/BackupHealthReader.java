@@ -2,10 +2,10 @@ package io.etcdaws.health;
 
 import io.etcdaws.backup.BackupInventoryBuilder;
 import io.etcdaws.backup.BackupReader;
+import io.etcdaws.backup.restore.rules.LostBackupFiles;
 import io.etcdaws.backup.rules.BackupStatus;
 import io.etcdaws.backup.rules.RecordingHealth;
 import io.etcdaws.backup.rules.SnapshotPosition;
-import io.etcdaws.backup.rules.restore.LostBackupFiles;
 import io.etcdaws.backup.snapshot.DataDifferenceMarkerFile;
 import io.etcdaws.backup.snapshot.LostFileSearch;
 import io.etcdaws.backup.snapshot.SnapshotRepository;

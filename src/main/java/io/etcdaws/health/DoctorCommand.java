@@ -11,7 +11,7 @@ import io.etcdaws.health.rules.HealthCheckInput.InstalledEtcd;
 import io.etcdaws.health.rules.HealthCheckInput.Upgrade;
 import io.etcdaws.health.rules.HealthChecks;
 import io.etcdaws.membership.ClusterAccess;
-import io.etcdaws.membership.EtcdTrialStarter;
+import io.etcdaws.membership.local.EtcdTrialStarter;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.advice.Fix;

@@ -2,6 +2,7 @@ package io.etcdaws.membership;
 
 import io.etcdaws.membership.change.MembershipChanger;
 import io.etcdaws.membership.compare.MemberHashComparer;
+import io.etcdaws.membership.local.MachineLocalFiles;
 import io.etcdaws.membership.observe.EarlierBackupSource;
 import io.etcdaws.membership.observe.GroupScanner;
 import io.etcdaws.membership.observe.MetadataReader;

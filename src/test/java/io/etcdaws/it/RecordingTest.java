@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.backup.changes.FetchedChanges;
 import io.etcdaws.backup.changes.RevisionAtTimeFinder;
+import io.etcdaws.backup.restore.rules.PointInTime;
 import io.etcdaws.backup.rules.ChangeFileName;
-import io.etcdaws.backup.rules.restore.PointInTime;
 import io.etcdaws.backup.snapshot.ChangeFileDirectory;
 import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.backup.snapshot.SnapshotRepository;

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.HandClock;
 import io.etcdaws.Samples;
+import io.etcdaws.membership.local.StoppedEtcdExaminer;
 import io.etcdaws.membership.peersfile.HighestLogIndexFile;
 import io.etcdaws.membership.rules.Scene;
 import io.etcdaws.model.DataDirectory;

@@ -4,7 +4,7 @@ import static io.etcdaws.Samples.M0;
 import static java.util.Map.entry;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
-import io.etcdaws.backup.rules.restore.RestoreRequest;
+import io.etcdaws.backup.restore.rules.RestoreRequest;
 import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.ShellCommand;
 import io.etcdaws.model.aws.InstanceId;

@@ -1,7 +1,7 @@
 package io.etcdaws.backup.changes;
 
+import io.etcdaws.backup.restore.rules.PointInTime;
 import io.etcdaws.backup.rules.ChangeFileName;
-import io.etcdaws.backup.rules.restore.PointInTime;
 import io.etcdaws.backup.snapshot.ChangeFileDirectory;
 import io.etcdaws.platform.etcd.KeyChange;
 import io.etcdaws.platform.files.FileErrors;

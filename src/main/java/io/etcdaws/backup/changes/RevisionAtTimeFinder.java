@@ -1,9 +1,9 @@
 package io.etcdaws.backup.changes;
 
+import io.etcdaws.backup.restore.rules.PointInTime;
 import io.etcdaws.backup.rules.DataStateVersion;
 import io.etcdaws.backup.rules.RevisionAtTimeRules;
 import io.etcdaws.backup.rules.TimeProof;
-import io.etcdaws.backup.rules.restore.PointInTime;
 import io.etcdaws.backup.snapshot.ChangeFileDirectory;
 import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.backup.snapshot.SnapshotRepository;

@@ -1,6 +1,7 @@
 package io.etcdaws.backup.commands;
 
 import io.etcdaws.backup.ports.BackupAccess;
+import io.etcdaws.backup.restore.commands.LostFilesAdvice;
 import io.etcdaws.backup.rules.undo.KeySet;
 import io.etcdaws.backup.undo.CurrentClusterBackup;
 import io.etcdaws.backup.undo.KeyHistory;

@@ -3,6 +3,7 @@ package io.etcdaws.backup.commands;
 import io.etcdaws.backup.BackupInventoryBuilder;
 import io.etcdaws.backup.BackupReader;
 import io.etcdaws.backup.ports.BackupAccess;
+import io.etcdaws.backup.restore.commands.LostFilesAdvice;
 import io.etcdaws.backup.rules.RecordingHealth;
 import io.etcdaws.backup.rules.RestorableRanges;
 import io.etcdaws.backup.snapshot.Snapshot;

@@ -33,14 +33,12 @@ import io.etcdaws.platform.etcd.MemberSnapshot;
 import io.etcdaws.platform.etcd.client.ChangeSource;
 import io.etcdaws.platform.etcd.client.HttpEtcdClient;
 import io.etcdaws.platform.etcd.credentials.CredentialsException;
+import io.etcdaws.platform.files.NewFileCheck;
 import io.etcdaws.platform.os.ProcessUser;
 import io.etcdaws.platform.os.Retry;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.AccessDeniedException;
-import java.nio.file.FileAlreadyExistsException;
-import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -110,7 +108,7 @@ public final class SaveCommand implements MutatingCommand<SaveCommand.Plan> {
             return new Skip();
         }
         if (file.isPresent()) {
-            return new ToFile(newFile(Path.of(file.get())), cluster.observe());
+            return new ToFile(NewFileCheck.require(Path.of(file.get())), cluster.observe());
         }
         URI store =
                 location.isPresent() ? location.get() : BackupAccess.of(session).location();
@@ -130,13 +128,6 @@ public final class SaveCommand implements MutatingCommand<SaveCommand.Plan> {
                     "snapshot " + ids.get(0) + " has the name " + name
                             + " already. Nothing was saved. Choose another name");
         }
-    }
-
-    static Path newFile(Path file) throws IOException {
-        if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
-            throw new FileAlreadyExistsException(file + " exists; name a new file");
-        }
-        return file;
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.etcdaws.backup.commands;
 import io.etcdaws.backup.changes.RevisionAtTimeFinder;
 import io.etcdaws.backup.namespace.NamespaceDifference;
 import io.etcdaws.backup.ports.BackupAccess;
+import io.etcdaws.backup.restore.commands.LostFilesAdvice;
 import io.etcdaws.backup.rules.TimeProof;
 import io.etcdaws.backup.rules.namespace.NamespaceKeys;
 import io.etcdaws.backup.rules.undo.KeySelection;

@@ -2,6 +2,7 @@ package io.etcdaws.backup.commands;
 
 import io.etcdaws.backup.BackupReader;
 import io.etcdaws.backup.ports.BackupAccess;
+import io.etcdaws.backup.restore.commands.LostFilesAdvice;
 import io.etcdaws.backup.rules.undo.KeyPrefix;
 import io.etcdaws.backup.rules.undo.KeySelection;
 import io.etcdaws.backup.rules.undo.KeySet;

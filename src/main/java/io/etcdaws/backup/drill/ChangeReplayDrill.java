@@ -2,11 +2,11 @@ package io.etcdaws.backup.drill;
 
 import io.etcdaws.backup.BackupInventoryBuilder;
 import io.etcdaws.backup.changes.FetchedChanges;
-import io.etcdaws.backup.replay.ChangeReplayer;
+import io.etcdaws.backup.restore.replay.ChangeReplayer;
+import io.etcdaws.backup.restore.rules.PointInTime;
+import io.etcdaws.backup.restore.rules.ReplayHashCheck;
+import io.etcdaws.backup.restore.rules.RestoreCandidate;
 import io.etcdaws.backup.rules.SnapshotProvenance;
-import io.etcdaws.backup.rules.restore.PointInTime;
-import io.etcdaws.backup.rules.restore.ReplayHashCheck;
-import io.etcdaws.backup.rules.restore.RestoreCandidate;
 import io.etcdaws.backup.snapshot.RestoreDrill;
 import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.backup.snapshot.SnapshotCatalog;

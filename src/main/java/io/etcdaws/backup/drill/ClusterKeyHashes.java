@@ -1,9 +1,9 @@
 package io.etcdaws.backup.drill;
 
+import io.etcdaws.backup.restore.rules.DataName;
+import io.etcdaws.backup.restore.rules.DrillHashCheck;
+import io.etcdaws.backup.restore.rules.RestoreRequest;
 import io.etcdaws.backup.rules.BackupHistories;
-import io.etcdaws.backup.rules.restore.DataName;
-import io.etcdaws.backup.rules.restore.DrillHashCheck;
-import io.etcdaws.backup.rules.restore.RestoreRequest;
 import io.etcdaws.backup.snapshot.RestoreDrill;
 import io.etcdaws.backup.snapshot.RestoreDrill.Skipped;
 import io.etcdaws.backup.snapshot.Snapshot;

@@ -1,6 +1,6 @@
 package io.etcdaws.backup.drill;
 
-import io.etcdaws.backup.rules.restore.DrillDiskSpace;
+import io.etcdaws.backup.restore.rules.DrillDiskSpace;
 import io.etcdaws.backup.snapshot.RestoreDrill;
 import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.advice.Fix;

@@ -1,6 +1,6 @@
 package io.etcdaws.backup.drill;
 
-import io.etcdaws.backup.replay.ScratchEtcd;
+import io.etcdaws.backup.restore.replay.ScratchEtcd;
 import io.etcdaws.backup.snapshot.RestoreDrill;
 import io.etcdaws.backup.snapshot.RestoreDrill.Skipped;
 import io.etcdaws.backup.snapshot.Snapshot;

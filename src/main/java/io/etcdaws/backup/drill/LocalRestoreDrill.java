@@ -2,8 +2,8 @@ package io.etcdaws.backup.drill;
 
 import io.etcdaws.backup.BackupInventoryBuilder;
 import io.etcdaws.backup.BackupReader;
-import io.etcdaws.backup.replay.ChangeReplayer;
-import io.etcdaws.backup.replay.ScratchEtcd;
+import io.etcdaws.backup.restore.replay.ChangeReplayer;
+import io.etcdaws.backup.restore.replay.ScratchEtcd;
 import io.etcdaws.backup.rules.BackupHistories;
 import io.etcdaws.backup.snapshot.RestoreDrill;
 import io.etcdaws.backup.snapshot.Snapshot;

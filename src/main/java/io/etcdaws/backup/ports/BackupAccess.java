@@ -1,7 +1,7 @@
 package io.etcdaws.backup.ports;
 
 import io.etcdaws.backup.BackupReader;
-import io.etcdaws.backup.rules.restore.LostBackupFiles;
+import io.etcdaws.backup.restore.rules.LostBackupFiles;
 import io.etcdaws.backup.snapshot.BackupUrl;
 import io.etcdaws.backup.snapshot.GroupBackupLocation;
 import io.etcdaws.backup.snapshot.LostFileSearch;

@@ -18,7 +18,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Opens the stores of backups as the settings say. They share one fetch budget and one download cache. */
-public sealed class BackupStores implements RestorePorts.Stores permits BackupAccess {
+public sealed class BackupStores implements GroupStores permits BackupAccess {
     /** S3 is asked in this region if the node's region is unknown. It answers there with the region of any bucket. */
     private static final String FIRST_REGION = "us-east-1";
 

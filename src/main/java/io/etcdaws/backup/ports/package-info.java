@@ -1,4 +1,4 @@
-/** Connects the restore and the commands of the backup to AWS, the peers, the stores, this machine and the operator. */
+/** Connects the commands of the backup to the stores. */
 @NullMarked
 package io.etcdaws.backup.ports;
 

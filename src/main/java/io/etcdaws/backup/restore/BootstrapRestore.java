@@ -1,7 +1,7 @@
 package io.etcdaws.backup.restore;
 
-import io.etcdaws.backup.ports.RestorePorts;
-import io.etcdaws.backup.rules.restore.BootstrapRestoreRules;
+import io.etcdaws.backup.restore.ports.RestorePorts;
+import io.etcdaws.backup.restore.rules.BootstrapRestoreRules;
 import io.etcdaws.backup.snapshot.BootstrapMarkerFile;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.model.Observation;

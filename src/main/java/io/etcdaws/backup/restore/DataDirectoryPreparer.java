@@ -1,15 +1,15 @@
 package io.etcdaws.backup.restore;
 
 import io.etcdaws.backup.changes.FetchedChanges;
-import io.etcdaws.backup.ports.RestorePorts;
-import io.etcdaws.backup.replay.ChangeReplayer;
-import io.etcdaws.backup.rules.restore.LeasesAndUsers;
-import io.etcdaws.backup.rules.restore.PointInTime;
-import io.etcdaws.backup.rules.restore.ReplayHashCheck;
-import io.etcdaws.backup.rules.restore.RestoreCandidate;
-import io.etcdaws.backup.rules.restore.RestoreCommandLine;
-import io.etcdaws.backup.rules.restore.RestoreQuotaCheck;
-import io.etcdaws.backup.rules.restore.RevisionBumpRules;
+import io.etcdaws.backup.restore.ports.RestorePorts;
+import io.etcdaws.backup.restore.replay.ChangeReplayer;
+import io.etcdaws.backup.restore.rules.LeasesAndUsers;
+import io.etcdaws.backup.restore.rules.PointInTime;
+import io.etcdaws.backup.restore.rules.ReplayHashCheck;
+import io.etcdaws.backup.restore.rules.RestoreCandidate;
+import io.etcdaws.backup.restore.rules.RestoreCommandLine;
+import io.etcdaws.backup.restore.rules.RestoreQuotaCheck;
+import io.etcdaws.backup.restore.rules.RevisionBumpRules;
 import io.etcdaws.backup.snapshot.RestoreDrill;
 import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.backup.snapshot.SnapshotFile;

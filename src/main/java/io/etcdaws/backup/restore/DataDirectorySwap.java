@@ -1,13 +1,13 @@
 package io.etcdaws.backup.restore;
 
-import io.etcdaws.backup.ports.RestorePorts;
-import io.etcdaws.backup.replay.ChangeReplayer;
+import io.etcdaws.backup.restore.ports.RestorePorts;
+import io.etcdaws.backup.restore.replay.ChangeReplayer;
+import io.etcdaws.backup.restore.rules.stages.RestoreClaim;
+import io.etcdaws.backup.restore.rules.stages.RestoreDiskState;
+import io.etcdaws.backup.restore.rules.stages.RestoreRecord;
+import io.etcdaws.backup.restore.rules.stages.RestoreRequestIdentity;
+import io.etcdaws.backup.restore.rules.stages.RestoreStateMachine;
 import io.etcdaws.backup.rules.DataStateVersion;
-import io.etcdaws.backup.rules.stages.RestoreClaim;
-import io.etcdaws.backup.rules.stages.RestoreDiskState;
-import io.etcdaws.backup.rules.stages.RestoreRecord;
-import io.etcdaws.backup.rules.stages.RestoreRequestIdentity;
-import io.etcdaws.backup.rules.stages.RestoreStateMachine;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.advice.ProblemText;

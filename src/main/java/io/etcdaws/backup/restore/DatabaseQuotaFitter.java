@@ -1,8 +1,8 @@
 package io.etcdaws.backup.restore;
 
-import io.etcdaws.backup.ports.RestorePorts;
-import io.etcdaws.backup.replay.DatabaseShrinker;
-import io.etcdaws.backup.rules.restore.RestoreQuotaCheck;
+import io.etcdaws.backup.restore.ports.RestorePorts;
+import io.etcdaws.backup.restore.replay.DatabaseShrinker;
+import io.etcdaws.backup.restore.rules.RestoreQuotaCheck;
 import io.etcdaws.backup.snapshot.RestoreDrill;
 import io.etcdaws.model.ObservationText;
 import io.etcdaws.platform.datadir.DatabaseFile;

@@ -1,6 +1,6 @@
 package io.etcdaws.backup.restore;
 
-import io.etcdaws.backup.rules.restore.RevisionBumpRules;
+import io.etcdaws.backup.restore.rules.RevisionBumpRules;
 import io.etcdaws.backup.snapshot.SignOfLifeFiles;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.model.etcd.ClusterId;

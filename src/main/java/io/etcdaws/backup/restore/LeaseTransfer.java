@@ -1,7 +1,7 @@
 package io.etcdaws.backup.restore;
 
-import io.etcdaws.backup.rules.restore.LeasedKeySummary;
-import io.etcdaws.backup.rules.restore.LeasesAndUsers;
+import io.etcdaws.backup.restore.rules.LeasedKeySummary;
+import io.etcdaws.backup.restore.rules.LeasesAndUsers;
 import io.etcdaws.backup.rules.undo.EtcdKey;
 import io.etcdaws.backup.undo.DiskSort;
 import io.etcdaws.backup.undo.UndoScratchSpace;

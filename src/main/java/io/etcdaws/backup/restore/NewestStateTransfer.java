@@ -1,10 +1,10 @@
 package io.etcdaws.backup.restore;
 
-import io.etcdaws.backup.rules.restore.LeasesAndUsers;
-import io.etcdaws.backup.rules.restore.NewestStateRules;
-import io.etcdaws.backup.rules.restore.RestoreCandidate;
-import io.etcdaws.backup.rules.restore.RestoreRequest;
-import io.etcdaws.backup.rules.restore.UserDifference;
+import io.etcdaws.backup.restore.rules.LeasesAndUsers;
+import io.etcdaws.backup.restore.rules.NewestStateRules;
+import io.etcdaws.backup.restore.rules.RestoreCandidate;
+import io.etcdaws.backup.restore.rules.RestoreRequest;
+import io.etcdaws.backup.restore.rules.UserDifference;
 import io.etcdaws.backup.rules.undo.EtcdKey;
 import io.etcdaws.platform.datadir.DatabaseEditor;
 import io.etcdaws.platform.datadir.DatabaseFile;

@@ -1,11 +1,11 @@
 package io.etcdaws.backup.restore;
 
-import io.etcdaws.backup.ports.RestorePorts;
-import io.etcdaws.backup.replay.ChangeReplayer;
+import io.etcdaws.backup.restore.ports.RestorePorts;
+import io.etcdaws.backup.restore.replay.ChangeReplayer;
+import io.etcdaws.backup.restore.rules.InventoryEntry;
+import io.etcdaws.backup.restore.rules.RestoreCandidate;
+import io.etcdaws.backup.restore.rules.RestoreCandidate.Kind;
 import io.etcdaws.backup.rules.DataStateVersion;
-import io.etcdaws.backup.rules.restore.InventoryEntry;
-import io.etcdaws.backup.rules.restore.RestoreCandidate;
-import io.etcdaws.backup.rules.restore.RestoreCandidate.Kind;
 import io.etcdaws.backup.snapshot.DataDifferenceMarkerFile;
 import io.etcdaws.backup.snapshot.GroupBackupLocation;
 import io.etcdaws.backup.snapshot.SnapshotFile;

@@ -1,10 +1,10 @@
 package io.etcdaws.backup.restore;
 
-import io.etcdaws.backup.ports.RestorePorts;
-import io.etcdaws.backup.rules.restore.InventoryEntry;
-import io.etcdaws.backup.rules.restore.OutsideMemberRules;
-import io.etcdaws.backup.rules.restore.RestoreCandidate;
-import io.etcdaws.backup.rules.restore.RestoreInventory;
+import io.etcdaws.backup.restore.ports.RestorePorts;
+import io.etcdaws.backup.restore.rules.InventoryEntry;
+import io.etcdaws.backup.restore.rules.OutsideMemberRules;
+import io.etcdaws.backup.restore.rules.RestoreCandidate;
+import io.etcdaws.backup.restore.rules.RestoreInventory;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.advice.Fix;

@@ -1,15 +1,15 @@
 package io.etcdaws.backup.restore;
 
-import io.etcdaws.backup.ports.RestorePorts;
+import io.etcdaws.backup.restore.ports.RestorePorts;
+import io.etcdaws.backup.restore.rules.RestoreConsent;
+import io.etcdaws.backup.restore.rules.RestoreRequest;
+import io.etcdaws.backup.restore.rules.stages.RepeatedGroupAnswers;
+import io.etcdaws.backup.restore.rules.stages.RestoreClaim;
+import io.etcdaws.backup.restore.rules.stages.RestoreRecord;
+import io.etcdaws.backup.restore.rules.stages.RestoreStateMachine;
+import io.etcdaws.backup.restore.rules.stages.RestoreStep;
+import io.etcdaws.backup.restore.rules.stages.RestoringNodeRules;
 import io.etcdaws.backup.rules.DataStateVersion;
-import io.etcdaws.backup.rules.restore.RestoreConsent;
-import io.etcdaws.backup.rules.restore.RestoreRequest;
-import io.etcdaws.backup.rules.stages.RepeatedGroupAnswers;
-import io.etcdaws.backup.rules.stages.RestoreClaim;
-import io.etcdaws.backup.rules.stages.RestoreRecord;
-import io.etcdaws.backup.rules.stages.RestoreStateMachine;
-import io.etcdaws.backup.rules.stages.RestoreStep;
-import io.etcdaws.backup.rules.stages.RestoringNodeRules;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.advice.ExternalCommand;

@@ -1,10 +1,10 @@
 package io.etcdaws.backup.restore;
 
-import io.etcdaws.backup.ports.RestorePorts;
-import io.etcdaws.backup.rules.restore.DataLoss;
-import io.etcdaws.backup.rules.restore.RestoreConsent;
-import io.etcdaws.backup.rules.restore.UnreadNodeDataRules;
-import io.etcdaws.backup.rules.stages.RestoringNodeRules;
+import io.etcdaws.backup.restore.ports.RestorePorts;
+import io.etcdaws.backup.restore.rules.DataLoss;
+import io.etcdaws.backup.restore.rules.RestoreConsent;
+import io.etcdaws.backup.restore.rules.UnreadNodeDataRules;
+import io.etcdaws.backup.restore.rules.stages.RestoringNodeRules;
 import io.etcdaws.membership.rules.advice.RestoredClusterQuorumLoss;
 import io.etcdaws.membership.rules.data.UnknownTagFormatRules;
 import io.etcdaws.membership.rules.decision.Decision.Refuse;

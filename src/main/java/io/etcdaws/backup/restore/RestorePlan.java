@@ -1,10 +1,10 @@
 package io.etcdaws.backup.restore;
 
-import io.etcdaws.backup.rules.restore.LeasesAndUsers;
-import io.etcdaws.backup.rules.restore.RestoreCandidate;
-import io.etcdaws.backup.rules.restore.RestoreSelection;
-import io.etcdaws.backup.rules.stages.RestoreDiskState;
-import io.etcdaws.backup.rules.stages.RestoreStep;
+import io.etcdaws.backup.restore.rules.LeasesAndUsers;
+import io.etcdaws.backup.restore.rules.RestoreCandidate;
+import io.etcdaws.backup.restore.rules.RestoreSelection;
+import io.etcdaws.backup.restore.rules.stages.RestoreDiskState;
+import io.etcdaws.backup.restore.rules.stages.RestoreStep;
 import io.etcdaws.model.Observation;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,14 +1,14 @@
 package io.etcdaws.backup.restore;
 
 import io.etcdaws.backup.BackupInventoryBuilder;
-import io.etcdaws.backup.ports.RestorePorts;
+import io.etcdaws.backup.restore.ports.RestorePorts;
+import io.etcdaws.backup.restore.rules.LaterRecording;
+import io.etcdaws.backup.restore.rules.RestoreCandidate;
+import io.etcdaws.backup.restore.rules.RestoreConsent;
+import io.etcdaws.backup.restore.rules.RestoreSelection;
+import io.etcdaws.backup.restore.rules.TaggedRevisionRules;
 import io.etcdaws.backup.rules.ChangeFileName;
 import io.etcdaws.backup.rules.DataStateVersion;
-import io.etcdaws.backup.rules.restore.LaterRecording;
-import io.etcdaws.backup.rules.restore.RestoreCandidate;
-import io.etcdaws.backup.rules.restore.RestoreConsent;
-import io.etcdaws.backup.rules.restore.RestoreSelection;
-import io.etcdaws.backup.rules.restore.TaggedRevisionRules;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.Observation;

@@ -1,8 +1,8 @@
 package io.etcdaws.backup.restore;
 
 import io.etcdaws.backup.changes.FetchedChanges;
-import io.etcdaws.backup.ports.RestorePorts;
-import io.etcdaws.backup.rules.restore.RestoreCandidate;
+import io.etcdaws.backup.restore.ports.RestorePorts;
+import io.etcdaws.backup.restore.rules.RestoreCandidate;
 import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.platform.CommandFailedException;
 import java.io.IOException;

@@ -1,9 +1,9 @@
 package io.etcdaws.backup.restore;
 
-import io.etcdaws.backup.rules.restore.MachineBoot;
-import io.etcdaws.backup.rules.restore.RequestedData;
-import io.etcdaws.backup.rules.stages.RestoreRecord;
-import io.etcdaws.backup.rules.stages.RestoreRequestIdentity;
+import io.etcdaws.backup.restore.rules.MachineBoot;
+import io.etcdaws.backup.restore.rules.RequestedData;
+import io.etcdaws.backup.restore.rules.stages.RestoreRecord;
+import io.etcdaws.backup.restore.rules.stages.RestoreRequestIdentity;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.tag.ReplaceableRevisionLimit;
 import io.etcdaws.platform.files.AtomicFile;

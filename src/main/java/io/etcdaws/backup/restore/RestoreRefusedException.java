@@ -1,7 +1,7 @@
 package io.etcdaws.backup.restore;
 
-import io.etcdaws.backup.rules.restore.RestoreCandidate;
-import io.etcdaws.backup.rules.restore.RestoreRefusal;
+import io.etcdaws.backup.restore.rules.RestoreCandidate;
+import io.etcdaws.backup.restore.rules.RestoreRefusal;
 import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
 import java.util.Optional;

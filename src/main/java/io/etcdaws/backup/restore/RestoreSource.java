@@ -1,8 +1,8 @@
 package io.etcdaws.backup.restore;
 
 import io.etcdaws.backup.changes.FetchedChanges;
+import io.etcdaws.backup.restore.rules.RestoreCandidate;
 import io.etcdaws.backup.rules.DataStateVersion;
-import io.etcdaws.backup.rules.restore.RestoreCandidate;
 import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.backup.snapshot.SnapshotFile;
 import io.etcdaws.backup.snapshot.SnapshotRepository;

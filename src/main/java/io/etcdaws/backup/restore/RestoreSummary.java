@@ -1,8 +1,8 @@
 package io.etcdaws.backup.restore;
 
+import io.etcdaws.backup.restore.rules.DataLoss;
+import io.etcdaws.backup.restore.rules.RestoreCandidate;
 import io.etcdaws.backup.rules.TimeProof;
-import io.etcdaws.backup.rules.restore.DataLoss;
-import io.etcdaws.backup.rules.restore.RestoreCandidate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

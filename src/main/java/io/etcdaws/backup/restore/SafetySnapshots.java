@@ -1,6 +1,6 @@
 package io.etcdaws.backup.restore;
 
-import io.etcdaws.backup.ports.RestorePorts;
+import io.etcdaws.backup.restore.ports.RestorePorts;
 import io.etcdaws.backup.rules.SnapshotProvenance;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.backup.snapshot.SnapshotWriter;

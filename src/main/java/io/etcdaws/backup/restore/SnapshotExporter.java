@@ -1,8 +1,8 @@
 package io.etcdaws.backup.restore;
 
-import io.etcdaws.backup.ports.RestorePorts;
-import io.etcdaws.backup.rules.restore.DataName;
-import io.etcdaws.backup.rules.restore.RestoreConsent;
+import io.etcdaws.backup.restore.ports.RestorePorts;
+import io.etcdaws.backup.restore.rules.DataName;
+import io.etcdaws.backup.restore.rules.RestoreConsent;
 import io.etcdaws.backup.snapshot.SnapshotFile;
 import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.datadir.EtcdSnapshotTool;

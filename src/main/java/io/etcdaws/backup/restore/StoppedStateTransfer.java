@@ -1,13 +1,13 @@
 package io.etcdaws.backup.restore;
 
-import io.etcdaws.backup.replay.ChangeReplayer;
 import io.etcdaws.backup.restore.NewestStateTransfer.State;
+import io.etcdaws.backup.restore.replay.ChangeReplayer;
+import io.etcdaws.backup.restore.rules.PointInTime;
+import io.etcdaws.backup.restore.rules.RestoreCandidate;
+import io.etcdaws.backup.restore.rules.RestoreConsent;
+import io.etcdaws.backup.restore.rules.RestoreRequest;
+import io.etcdaws.backup.restore.rules.stages.RestoreRecord;
 import io.etcdaws.backup.rules.DataStateVersion;
-import io.etcdaws.backup.rules.restore.PointInTime;
-import io.etcdaws.backup.rules.restore.RestoreCandidate;
-import io.etcdaws.backup.rules.restore.RestoreConsent;
-import io.etcdaws.backup.rules.restore.RestoreRequest;
-import io.etcdaws.backup.rules.stages.RestoreRecord;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;

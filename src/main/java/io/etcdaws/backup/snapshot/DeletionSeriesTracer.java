@@ -1,7 +1,7 @@
 package io.etcdaws.backup.snapshot;
 
+import io.etcdaws.backup.restore.rules.FileDeletionSeries;
 import io.etcdaws.backup.rules.S3ObjectVersion;
-import io.etcdaws.backup.rules.restore.FileDeletionSeries;
 import io.etcdaws.backup.store.S3Versions;
 import java.io.IOException;
 import java.time.Instant;

@@ -1,11 +1,11 @@
 package io.etcdaws.backup.snapshot;
 
+import io.etcdaws.backup.restore.rules.FileDeletionSeries;
+import io.etcdaws.backup.restore.rules.LostBackupFiles;
+import io.etcdaws.backup.restore.rules.LostBackupFiles.State;
+import io.etcdaws.backup.restore.rules.LostSnapshotDetector;
 import io.etcdaws.backup.rules.DataStateVersion;
 import io.etcdaws.backup.rules.S3ObjectVersion;
-import io.etcdaws.backup.rules.restore.FileDeletionSeries;
-import io.etcdaws.backup.rules.restore.LostBackupFiles;
-import io.etcdaws.backup.rules.restore.LostBackupFiles.State;
-import io.etcdaws.backup.rules.restore.LostSnapshotDetector;
 import io.etcdaws.backup.store.S3Versions;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.SnapshotId;

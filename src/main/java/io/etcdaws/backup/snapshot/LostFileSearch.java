@@ -1,7 +1,7 @@
 package io.etcdaws.backup.snapshot;
 
+import io.etcdaws.backup.restore.rules.LostBackupFiles;
 import io.etcdaws.backup.rules.BackupOwnershipRules;
-import io.etcdaws.backup.rules.restore.LostBackupFiles;
 import io.etcdaws.backup.store.S3Versions;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.model.check.SafetyCheckResult;

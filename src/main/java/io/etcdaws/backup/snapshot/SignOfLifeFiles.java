@@ -1,8 +1,8 @@
 package io.etcdaws.backup.snapshot;
 
-import io.etcdaws.backup.rules.recovery.LastSignsOfLife;
-import io.etcdaws.backup.rules.recovery.MemberPlacement;
-import io.etcdaws.backup.rules.recovery.SignOfLife;
+import io.etcdaws.backup.restore.rules.recovery.LastSignsOfLife;
+import io.etcdaws.backup.restore.rules.recovery.MemberPlacement;
+import io.etcdaws.backup.restore.rules.recovery.SignOfLife;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.etcd.ClusterId;

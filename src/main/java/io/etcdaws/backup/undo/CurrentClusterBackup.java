@@ -2,11 +2,11 @@ package io.etcdaws.backup.undo;
 
 import io.etcdaws.backup.BackupReader;
 import io.etcdaws.backup.changes.RevisionAtTimeFinder;
+import io.etcdaws.backup.restore.rules.PointInTime;
+import io.etcdaws.backup.restore.rules.RestoreRequest;
 import io.etcdaws.backup.rules.BackupHistories;
 import io.etcdaws.backup.rules.ChangeFileName;
 import io.etcdaws.backup.rules.TimeProof;
-import io.etcdaws.backup.rules.restore.PointInTime;
-import io.etcdaws.backup.rules.restore.RestoreRequest;
 import io.etcdaws.backup.snapshot.ChangeFileDirectory;
 import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.model.advice.Fix;

@@ -2,11 +2,11 @@ package io.etcdaws.backup.undo;
 
 import io.etcdaws.backup.BackupInventoryBuilder;
 import io.etcdaws.backup.changes.RevisionAtTimeFinder;
+import io.etcdaws.backup.restore.rules.PointInTime;
+import io.etcdaws.backup.restore.rules.RestoreCandidate;
+import io.etcdaws.backup.restore.rules.RestoreCandidateRanking;
 import io.etcdaws.backup.rules.ChangeFileName;
 import io.etcdaws.backup.rules.SnapshotProvenance;
-import io.etcdaws.backup.rules.restore.PointInTime;
-import io.etcdaws.backup.rules.restore.RestoreCandidate;
-import io.etcdaws.backup.rules.restore.RestoreCandidateRanking;
 import io.etcdaws.backup.rules.undo.KeySelection;
 import io.etcdaws.backup.rules.undo.KeySet;
 import io.etcdaws.backup.snapshot.Snapshot;

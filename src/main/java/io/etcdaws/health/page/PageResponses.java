@@ -56,7 +56,7 @@ public final class PageResponses {
      */
     public static Optional<HttpResponse> file(String path) {
         return List.of("", "page.css", "page.js").contains(path)
-                ? Optional.of(file(PageResponses.class, "/io/etcdaws/view/" + (path.isEmpty() ? "page.html" : path)))
+                ? Optional.of(file(PageResponses.class, "/io/etcdaws/page/" + (path.isEmpty() ? "page.html" : path)))
                 : Optional.empty();
     }
 

@@ -1,10 +1,10 @@
 package io.etcdaws.health.rules;
 
+import io.etcdaws.backup.restore.rules.LostBackupFiles;
+import io.etcdaws.backup.restore.rules.OrphanedSnapshots;
 import io.etcdaws.backup.rules.BackupLocationRules;
 import io.etcdaws.backup.rules.BackupStatus;
 import io.etcdaws.backup.rules.RecordingHealth;
-import io.etcdaws.backup.rules.restore.LostBackupFiles;
-import io.etcdaws.backup.rules.restore.OrphanedSnapshots;
 import io.etcdaws.health.rules.HealthChecks.Stored;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.advice.EtcdAwsCommand;

@@ -1,9 +1,9 @@
 package io.etcdaws.health.rules;
 
+import io.etcdaws.backup.restore.rules.LostBackupFiles;
+import io.etcdaws.backup.restore.rules.OrphanedSnapshots;
 import io.etcdaws.backup.rules.BackupStatus;
 import io.etcdaws.backup.rules.RecordingHealth;
-import io.etcdaws.backup.rules.restore.LostBackupFiles;
-import io.etcdaws.backup.rules.restore.OrphanedSnapshots;
 import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.Fix;

@@ -1,17 +1,17 @@
 package io.etcdaws.startup.wiring;
 
-import io.etcdaws.backup.commands.BootstrapCommand;
 import io.etcdaws.backup.commands.DeleteCommand;
-import io.etcdaws.backup.commands.ExportCommand;
 import io.etcdaws.backup.commands.HistoryCommand;
-import io.etcdaws.backup.commands.InspectCommand;
 import io.etcdaws.backup.commands.ListCommand;
 import io.etcdaws.backup.commands.PruneCommand;
-import io.etcdaws.backup.commands.RestoreCommand;
 import io.etcdaws.backup.commands.SaveCommand;
 import io.etcdaws.backup.commands.UndoCommand;
 import io.etcdaws.backup.commands.UsageCommand;
 import io.etcdaws.backup.commands.VerifyCommand;
+import io.etcdaws.backup.restore.commands.BootstrapCommand;
+import io.etcdaws.backup.restore.commands.ExportCommand;
+import io.etcdaws.backup.restore.commands.InspectCommand;
+import io.etcdaws.backup.restore.commands.RestoreCommand;
 import io.etcdaws.health.DoctorCommand;
 import io.etcdaws.health.PeriodicModeStatus;
 import io.etcdaws.health.StatusCommand;

@@ -3,7 +3,7 @@ package io.etcdaws.startup.wiring;
 import io.etcdaws.backup.EarlierBackupSearch;
 import io.etcdaws.backup.drill.LocalRestoreDrill;
 import io.etcdaws.backup.jobs.LazySnapshotStore;
-import io.etcdaws.backup.recovery.PeriodicRestoreAccess;
+import io.etcdaws.backup.restore.recovery.PeriodicRestoreAccess;
 import io.etcdaws.backup.rules.BackupStatus;
 import io.etcdaws.backup.rules.RecordingHealth;
 import io.etcdaws.backup.store.DownloadCache;

@@ -4,7 +4,7 @@ import static io.etcdaws.Samples.CLUSTER;
 import static io.etcdaws.Samples.T0;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.etcdaws.backup.rules.restore.PointInTime;
+import io.etcdaws.backup.restore.rules.PointInTime;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.backup.store.FetchBudget;
 import io.etcdaws.backup.store.SmallBucket;

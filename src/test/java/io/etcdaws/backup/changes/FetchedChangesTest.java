@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.Samples;
+import io.etcdaws.backup.restore.rules.PointInTime;
 import io.etcdaws.backup.rules.ChangeFileName;
-import io.etcdaws.backup.rules.restore.PointInTime;
 import io.etcdaws.backup.snapshot.ChangeFileDirectory;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.backup.store.DirectoryStore;

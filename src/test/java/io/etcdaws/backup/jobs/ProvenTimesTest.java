@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.backup.changes.RevisionAtTimeFinder;
 import io.etcdaws.backup.jobs.RecordingCluster.Program;
+import io.etcdaws.backup.restore.rules.PointInTime;
 import io.etcdaws.backup.rules.TimeProof;
-import io.etcdaws.backup.rules.restore.PointInTime;
 import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.platform.etcd.client.ChangeSource.Confirmed;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package io.etcdaws.backup.restore;
 
-import io.etcdaws.backup.rules.restore.RestoreCommandLine;
-import io.etcdaws.backup.rules.restore.RestoreRequest;
+import io.etcdaws.backup.restore.rules.RestoreCommandLine;
+import io.etcdaws.backup.restore.rules.RestoreRequest;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.platform.CommandFailedException;

@@ -2,8 +2,8 @@ package io.etcdaws.backup.restore;
 
 import io.etcdaws.backup.changes.ChangeFileListener;
 import io.etcdaws.backup.changes.FetchedChanges;
+import io.etcdaws.backup.restore.rules.RestoreRequest;
 import io.etcdaws.backup.rules.DataStateVersion;
-import io.etcdaws.backup.rules.restore.RestoreRequest;
 import io.etcdaws.backup.snapshot.SnapshotFile;
 import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.datadir.DatabaseFile;

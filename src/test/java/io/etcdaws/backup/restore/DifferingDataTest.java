@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.Samples;
+import io.etcdaws.backup.restore.rules.RestoreRequest;
 import io.etcdaws.backup.rules.SnapshotProvenance;
-import io.etcdaws.backup.rules.restore.RestoreRequest;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.OwnDataAgreement;
 import io.etcdaws.platform.CommandFailedException;

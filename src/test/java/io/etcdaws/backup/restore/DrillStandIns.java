@@ -1,7 +1,7 @@
 package io.etcdaws.backup.restore;
 
-import io.etcdaws.backup.replay.ChangeReplayer;
-import io.etcdaws.backup.replay.ScratchEtcd;
+import io.etcdaws.backup.restore.replay.ChangeReplayer;
+import io.etcdaws.backup.restore.replay.ScratchEtcd;
 import io.etcdaws.membership.compare.MemberHashComparer;
 import io.etcdaws.model.etcd.EtcdEndpoint;
 import io.etcdaws.platform.datadir.EtcdSnapshotTool;

@@ -8,7 +8,7 @@ import io.etcdaws.RewritingLoader;
 import io.etcdaws.backup.restore.FailingRun.Command;
 import io.etcdaws.backup.restore.FailingRun.Situation;
 import io.etcdaws.backup.restore.OutsideCalls.Call;
-import io.etcdaws.backup.rules.restore.RestoreRequest;
+import io.etcdaws.backup.restore.rules.RestoreRequest;
 import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.os.ScratchDirectory;
 import java.io.IOException;

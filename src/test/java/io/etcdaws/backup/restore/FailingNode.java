@@ -2,10 +2,10 @@ package io.etcdaws.backup.restore;
 
 import io.etcdaws.Samples;
 import io.etcdaws.backup.changes.RecordedKeyHash;
-import io.etcdaws.backup.ports.RestorePorts;
-import io.etcdaws.backup.recovery.RestorePortsProvider;
-import io.etcdaws.backup.replay.ChangeReplayer;
-import io.etcdaws.backup.rules.restore.RestoreRequest;
+import io.etcdaws.backup.restore.ports.RestorePorts;
+import io.etcdaws.backup.restore.recovery.RestorePortsProvider;
+import io.etcdaws.backup.restore.replay.ChangeReplayer;
+import io.etcdaws.backup.restore.rules.RestoreRequest;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.DataDirectory;

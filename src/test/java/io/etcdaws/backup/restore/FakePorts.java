@@ -4,10 +4,11 @@ import static io.etcdaws.Samples.SELF;
 import static io.etcdaws.Samples.monotonic;
 
 import io.etcdaws.Samples;
-import io.etcdaws.backup.ports.RestorePorts;
-import io.etcdaws.backup.replay.ChangeReplayer;
+import io.etcdaws.backup.ports.GroupStores;
+import io.etcdaws.backup.restore.ports.RestorePorts;
+import io.etcdaws.backup.restore.replay.ChangeReplayer;
+import io.etcdaws.backup.restore.rules.MachineBoot;
 import io.etcdaws.backup.rules.SnapshotConfirmation;
-import io.etcdaws.backup.rules.restore.MachineBoot;
 import io.etcdaws.backup.snapshot.SnapshotConfirmer;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.backup.store.DirectoryStore;
@@ -54,11 +55,7 @@ import java.util.stream.Stream;
  * it.
  */
 class FakePorts
-        implements RestorePorts.Aws,
-                RestorePorts.Peers,
-                RestorePorts.Stores,
-                RestorePorts.Machine,
-                RestorePorts.Operator {
+        implements RestorePorts.Aws, RestorePorts.Peers, GroupStores, RestorePorts.Machine, RestorePorts.Operator {
     /** The cluster whose ids are in {@code Samples.writeAheadLog(0)}. */
     static final String RESTORED = "31c6e9f19e0fb0d9";
 

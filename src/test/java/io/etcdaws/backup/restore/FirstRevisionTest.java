@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.Samples;
+import io.etcdaws.backup.restore.rules.InventoryEntry;
+import io.etcdaws.backup.restore.rules.RestoreInventory;
+import io.etcdaws.backup.restore.rules.RestoreRequest;
 import io.etcdaws.backup.rules.ChangeFileName;
-import io.etcdaws.backup.rules.restore.InventoryEntry;
-import io.etcdaws.backup.rules.restore.RestoreInventory;
-import io.etcdaws.backup.rules.restore.RestoreRequest;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.backup.store.MemoryStore;
 import io.etcdaws.model.ClusterTag;

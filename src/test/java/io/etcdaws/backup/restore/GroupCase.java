@@ -4,8 +4,8 @@ import static io.etcdaws.Samples.monotonic;
 
 import io.etcdaws.Samples;
 import io.etcdaws.backup.changes.RecordedKeyHash;
-import io.etcdaws.backup.ports.RestorePorts;
-import io.etcdaws.backup.replay.ChangeReplayer;
+import io.etcdaws.backup.restore.ports.RestorePorts;
+import io.etcdaws.backup.restore.replay.ChangeReplayer;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.model.ClusterTag;

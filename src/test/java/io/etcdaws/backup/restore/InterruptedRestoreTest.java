@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.etcdaws.backup.rules.restore.DataName;
-import io.etcdaws.backup.rules.restore.PointInTime;
-import io.etcdaws.backup.rules.restore.RestoreRequest;
+import io.etcdaws.backup.restore.rules.DataName;
+import io.etcdaws.backup.restore.rules.PointInTime;
+import io.etcdaws.backup.restore.rules.RestoreRequest;
 import io.etcdaws.membership.rules.advice.UnfinishedRestore;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.etcd.SnapshotId;

@@ -3,7 +3,7 @@ package io.etcdaws.backup.restore;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.etcdaws.backup.rules.restore.RestoreRequest;
+import io.etcdaws.backup.restore.rules.RestoreRequest;
 import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.aws.InstanceId;

@@ -7,10 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assertions.fail;
 
+import io.etcdaws.backup.restore.rules.LostBackupFiles;
+import io.etcdaws.backup.restore.rules.PointInTime;
+import io.etcdaws.backup.restore.rules.RestoreRequest;
 import io.etcdaws.backup.rules.DataStateVersion;
-import io.etcdaws.backup.rules.restore.LostBackupFiles;
-import io.etcdaws.backup.rules.restore.PointInTime;
-import io.etcdaws.backup.rules.restore.RestoreRequest;
 import io.etcdaws.backup.snapshot.GroupBackupLocation;
 import io.etcdaws.backup.snapshot.LostFileSearch;
 import io.etcdaws.backup.store.AgedBucket;

@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.Samples;
 import io.etcdaws.backup.restore.PowerFailureTest.Command;
-import io.etcdaws.backup.rules.restore.RestoreRequest;
-import io.etcdaws.backup.rules.stages.RestoreRecord;
+import io.etcdaws.backup.restore.rules.RestoreRequest;
+import io.etcdaws.backup.restore.rules.stages.RestoreRecord;
 import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.datadir.SetAsideDatabases;

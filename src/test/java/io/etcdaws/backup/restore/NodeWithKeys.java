@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.Samples;
-import io.etcdaws.backup.replay.ChangeReplayer;
-import io.etcdaws.backup.rules.restore.RestoreRequest;
+import io.etcdaws.backup.restore.replay.ChangeReplayer;
+import io.etcdaws.backup.restore.rules.RestoreRequest;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.model.ClusterTag;

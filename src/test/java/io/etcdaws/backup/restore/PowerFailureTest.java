@@ -8,8 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.RewritingLoader;
 import io.etcdaws.Samples;
-import io.etcdaws.backup.rules.restore.PointInTime;
-import io.etcdaws.backup.rules.restore.RestoreRequest;
+import io.etcdaws.backup.restore.rules.PointInTime;
+import io.etcdaws.backup.restore.rules.RestoreRequest;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.Observation;

@@ -2,7 +2,7 @@ package io.etcdaws.backup.restore;
 
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
-import io.etcdaws.backup.rules.stages.RestoreRecord;
+import io.etcdaws.backup.restore.rules.stages.RestoreRecord;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -3,12 +3,12 @@ package io.etcdaws.backup.restore;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.etcdaws.backup.rules.restore.MachineBoot;
-import io.etcdaws.backup.rules.restore.PointInTime;
-import io.etcdaws.backup.rules.restore.RequestedData;
-import io.etcdaws.backup.rules.restore.RestoreRequest;
-import io.etcdaws.backup.rules.stages.RestoreRecord;
-import io.etcdaws.backup.rules.stages.RestoreRequestIdentity;
+import io.etcdaws.backup.restore.rules.MachineBoot;
+import io.etcdaws.backup.restore.rules.PointInTime;
+import io.etcdaws.backup.restore.rules.RequestedData;
+import io.etcdaws.backup.restore.rules.RestoreRequest;
+import io.etcdaws.backup.restore.rules.stages.RestoreRecord;
+import io.etcdaws.backup.restore.rules.stages.RestoreRequestIdentity;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.tag.ReplaceableRevisionLimit;
 import io.etcdaws.platform.datadir.EtcdData;

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.Samples;
 import io.etcdaws.backup.changes.FetchedChangesTest;
+import io.etcdaws.backup.restore.rules.PointInTime;
 import io.etcdaws.backup.rules.ChangeFileName;
-import io.etcdaws.backup.rules.restore.PointInTime;
 import io.etcdaws.backup.snapshot.ChangeFileDirectory;
 import io.etcdaws.model.etcd.SnapshotId;
 import io.etcdaws.platform.CommandFailedException;

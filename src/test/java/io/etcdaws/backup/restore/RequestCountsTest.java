@@ -7,9 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.Samples;
+import io.etcdaws.backup.restore.rules.PointInTime;
+import io.etcdaws.backup.restore.rules.RestoreRequest;
 import io.etcdaws.backup.rules.ChangeFileName;
-import io.etcdaws.backup.rules.restore.PointInTime;
-import io.etcdaws.backup.rules.restore.RestoreRequest;
 import io.etcdaws.backup.snapshot.BackupPruning;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.backup.store.AgedBucket;

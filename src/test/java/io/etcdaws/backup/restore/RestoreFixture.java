@@ -1,11 +1,11 @@
 package io.etcdaws.backup.restore;
 
 import io.etcdaws.Samples;
-import io.etcdaws.backup.replay.ChangeReplayer;
 import io.etcdaws.backup.restore.RestoreExecutor.Invocation;
 import io.etcdaws.backup.restore.RestoreExecutor.Target;
-import io.etcdaws.backup.rules.restore.PointInTime;
-import io.etcdaws.backup.rules.restore.RestoreRequest;
+import io.etcdaws.backup.restore.replay.ChangeReplayer;
+import io.etcdaws.backup.restore.rules.PointInTime;
+import io.etcdaws.backup.restore.rules.RestoreRequest;
 import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.backup.store.DirectoryStore;

@@ -6,13 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.ScriptedServer;
 import io.etcdaws.backup.changes.ChangeFileWriter;
+import io.etcdaws.backup.restore.rules.InventoryEntry;
+import io.etcdaws.backup.restore.rules.PointInTime;
+import io.etcdaws.backup.restore.rules.RestoreConsent;
+import io.etcdaws.backup.restore.rules.RestoreRequest;
+import io.etcdaws.backup.restore.rules.RestoreSelection;
 import io.etcdaws.backup.rules.ChangeFileName;
 import io.etcdaws.backup.rules.DataStateVersion;
-import io.etcdaws.backup.rules.restore.InventoryEntry;
-import io.etcdaws.backup.rules.restore.PointInTime;
-import io.etcdaws.backup.rules.restore.RestoreConsent;
-import io.etcdaws.backup.rules.restore.RestoreRequest;
-import io.etcdaws.backup.rules.restore.RestoreSelection;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.backup.store.MemoryStore;
 import io.etcdaws.backup.store.S3Store;

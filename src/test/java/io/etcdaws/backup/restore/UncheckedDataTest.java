@@ -7,8 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.Samples;
-import io.etcdaws.backup.rules.restore.PointInTime;
-import io.etcdaws.backup.rules.restore.RestoreRequest;
+import io.etcdaws.backup.restore.rules.PointInTime;
+import io.etcdaws.backup.restore.rules.RestoreRequest;
 import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.os.ScratchDirectory;

@@ -6,10 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.etcdaws.backup.restore.rules.recovery.LastSignsOfLife;
+import io.etcdaws.backup.restore.rules.recovery.MemberPlacement;
+import io.etcdaws.backup.restore.rules.recovery.SignOfLife;
 import io.etcdaws.backup.rules.BackupOwnershipRules;
-import io.etcdaws.backup.rules.recovery.LastSignsOfLife;
-import io.etcdaws.backup.rules.recovery.MemberPlacement;
-import io.etcdaws.backup.rules.recovery.SignOfLife;
 import io.etcdaws.backup.store.DirectoryStore;
 import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.aws.InstanceId;

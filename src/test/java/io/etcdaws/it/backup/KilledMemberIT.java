@@ -3,7 +3,7 @@ package io.etcdaws.it.backup;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.etcdaws.backup.replay.ChangeReplayer;
+import io.etcdaws.backup.restore.replay.ChangeReplayer;
 import io.etcdaws.it.KeyClient;
 import io.etcdaws.it.LabGroup;
 import io.etcdaws.it.LabNode;

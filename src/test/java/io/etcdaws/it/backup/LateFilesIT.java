@@ -9,7 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.etcdaws.backup.restore.Advised;
 import io.etcdaws.backup.restore.ChosenData;
 import io.etcdaws.backup.restore.RestoreRefusedException;
-import io.etcdaws.backup.rules.restore.RestoreRequest;
+import io.etcdaws.backup.restore.rules.RestoreRequest;
 import io.etcdaws.backup.snapshot.ChangeFileDirectory;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.backup.store.DirectoryStore;

@@ -3,8 +3,8 @@ package io.etcdaws.it.backup;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.etcdaws.backup.restore.rules.recovery.SignOfLife;
 import io.etcdaws.backup.rules.ChangeFileName;
-import io.etcdaws.backup.rules.recovery.SignOfLife;
 import io.etcdaws.backup.snapshot.SignOfLifeFiles;
 import io.etcdaws.it.KeyClient;
 import io.etcdaws.it.LabGroup;

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.backup.changes.ChangeFileListener;
 import io.etcdaws.backup.changes.FetchedChanges;
-import io.etcdaws.backup.rules.restore.PointInTime;
+import io.etcdaws.backup.restore.rules.PointInTime;
 import io.etcdaws.it.KeyClient;
 import io.etcdaws.it.LabGroup;
 import io.etcdaws.it.LabNode;

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.etcdaws.it.Tools;
 import io.etcdaws.it.options.EtcdBench.Moment;
 import io.etcdaws.it.options.EtcdBench.Outcome;
-import io.etcdaws.membership.UnitOptions;
+import io.etcdaws.membership.local.UnitOptions;
 import io.etcdaws.membership.rules.Decider;
 import io.etcdaws.membership.rules.Scene;
 import io.etcdaws.membership.rules.decision.Decision;

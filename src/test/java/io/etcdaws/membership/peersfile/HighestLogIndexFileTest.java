@@ -2,7 +2,7 @@ package io.etcdaws.membership.peersfile;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.etcdaws.membership.StoppedEtcdExaminer;
+import io.etcdaws.membership.local.StoppedEtcdExaminer;
 import io.etcdaws.model.DataDirectory.Identity;
 import io.etcdaws.model.StoppedMemberData;
 import io.etcdaws.model.etcd.ClusterId;

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.etcdaws.backup.rules.stages.RestoringNodeRules;
+import io.etcdaws.backup.restore.rules.stages.RestoringNodeRules;
 import io.etcdaws.membership.rules.advice.ClientPortFailures;
 import io.etcdaws.model.Observation;
 import java.util.Optional;

@@ -1,6 +1,6 @@
 package io.etcdaws.simulation.aws;
 
-import io.etcdaws.backup.ports.RestorePorts;
+import io.etcdaws.backup.restore.ports.RestorePorts;
 import io.etcdaws.model.CustomNamePlacements;
 import io.etcdaws.model.DataDirectory.Identity;
 import io.etcdaws.model.LastComparedVoters;

@@ -1,8 +1,8 @@
 package io.etcdaws.simulation.checker;
 
 import io.etcdaws.backup.restore.RestorePlan;
-import io.etcdaws.backup.rules.restore.PointInTime;
-import io.etcdaws.backup.rules.restore.RestoreCandidate;
+import io.etcdaws.backup.restore.rules.PointInTime;
+import io.etcdaws.backup.restore.rules.RestoreCandidate;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.etcd.ClusterId;

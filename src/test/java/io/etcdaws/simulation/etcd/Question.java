@@ -1,6 +1,6 @@
 package io.etcdaws.simulation.etcd;
 
-import io.etcdaws.backup.rules.restore.PointInTime;
+import io.etcdaws.backup.restore.rules.PointInTime;
 import io.etcdaws.simulation.Simulation;
 import io.etcdaws.simulation.checker.StoredDates;
 

@@ -4,7 +4,7 @@ import io.etcdaws.backup.BackupReader;
 import io.etcdaws.backup.changes.RevisionAtTimeFinder;
 import io.etcdaws.backup.restore.RestoreExecutor;
 import io.etcdaws.backup.restore.RestorePlan;
-import io.etcdaws.backup.rules.restore.PointInTime;
+import io.etcdaws.backup.restore.rules.PointInTime;
 import io.etcdaws.backup.rules.undo.KeyPrefix;
 import io.etcdaws.backup.rules.undo.KeySelection;
 import io.etcdaws.backup.store.SnapshotStore;

@@ -1,8 +1,8 @@
 package io.etcdaws.simulation.program;
 
-import io.etcdaws.backup.recovery.RestorePortsProvider;
 import io.etcdaws.backup.restore.RestoreExecutor;
-import io.etcdaws.backup.rules.restore.PointInTime;
+import io.etcdaws.backup.restore.recovery.RestorePortsProvider;
+import io.etcdaws.backup.restore.rules.PointInTime;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.Observation;

@@ -2,13 +2,14 @@ package io.etcdaws.simulation.program;
 
 import io.etcdaws.Samples;
 import io.etcdaws.backup.changes.RecordedKeyHash;
-import io.etcdaws.backup.ports.RestorePorts;
-import io.etcdaws.backup.replay.ChangeReplayer;
+import io.etcdaws.backup.ports.GroupStores;
 import io.etcdaws.backup.restore.RestoreExecutor;
+import io.etcdaws.backup.restore.ports.RestorePorts;
+import io.etcdaws.backup.restore.replay.ChangeReplayer;
+import io.etcdaws.backup.restore.rules.MachineBoot;
+import io.etcdaws.backup.restore.rules.PointInTime;
+import io.etcdaws.backup.restore.rules.RestoreRequest;
 import io.etcdaws.backup.rules.SnapshotConfirmation;
-import io.etcdaws.backup.rules.restore.MachineBoot;
-import io.etcdaws.backup.rules.restore.PointInTime;
-import io.etcdaws.backup.rules.restore.RestoreRequest;
 import io.etcdaws.backup.snapshot.SnapshotConfirmer;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.backup.store.SnapshotStore;
@@ -56,11 +57,7 @@ import org.jspecify.annotations.Nullable;
 /** What a restore that runs and one that is only planned have in common: the store, etcd's tools, and the terminal. */
 @SuppressWarnings("ReferenceEquality") // a lock belongs to one process
 abstract class SimulatedPorts
-        implements RestorePorts.Aws,
-                RestorePorts.Peers,
-                RestorePorts.Stores,
-                RestorePorts.Machine,
-                RestorePorts.Operator {
+        implements RestorePorts.Aws, RestorePorts.Peers, GroupStores, RestorePorts.Machine, RestorePorts.Operator {
     final Simulation world;
     final SimulatedInstance machine;
     private @Nullable Program observer;

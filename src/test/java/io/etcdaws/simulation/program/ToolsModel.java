@@ -1,6 +1,6 @@
 package io.etcdaws.simulation.program;
 
-import io.etcdaws.backup.replay.ChangeReplayer;
+import io.etcdaws.backup.restore.replay.ChangeReplayer;
 import io.etcdaws.platform.files.BboltMetaReader;
 import io.etcdaws.platform.os.ChildProcess;
 import io.etcdaws.platform.protobuf.ProtobufReader;

@@ -2,7 +2,7 @@ package io.etcdaws.startup.wiring;
 
 import io.etcdaws.backup.jobs.BackupJobContext;
 import io.etcdaws.backup.jobs.LazySnapshotStore;
-import io.etcdaws.backup.recovery.RestorePortsProvider;
+import io.etcdaws.backup.restore.recovery.RestorePortsProvider;
 import io.etcdaws.backup.snapshot.RestoreDrill;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.maintenance.LocalDatabaseDirectory;

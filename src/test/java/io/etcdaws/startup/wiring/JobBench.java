@@ -2,7 +2,7 @@ package io.etcdaws.startup.wiring;
 
 import io.etcdaws.backup.jobs.LazySnapshotStore;
 import io.etcdaws.backup.jobs.SharedBackupFacts;
-import io.etcdaws.backup.recovery.RestorePortsProvider;
+import io.etcdaws.backup.restore.recovery.RestorePortsProvider;
 import io.etcdaws.backup.rules.BackupStatus;
 import io.etcdaws.backup.rules.RecordingHealth;
 import io.etcdaws.backup.rules.jobs.BackupFacts;

@@ -1,12 +1,12 @@
 package io.etcdaws.backup.rules.jobs;
 
+import io.etcdaws.backup.restore.rules.recovery.LastSignsOfLife;
 import io.etcdaws.backup.rules.ExtraSnapshotRequest;
 import io.etcdaws.backup.rules.RecorderElection;
 import io.etcdaws.backup.rules.RecorderState;
 import io.etcdaws.backup.rules.SnapshotListing;
 import io.etcdaws.backup.rules.SnapshotPosition;
 import io.etcdaws.backup.rules.SnapshotSchedule;
-import io.etcdaws.backup.rules.recovery.LastSignsOfLife;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.OwnDataAgreement;
 import io.etcdaws.model.etcd.SnapshotId;

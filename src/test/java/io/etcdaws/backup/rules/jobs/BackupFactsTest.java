@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.Samples;
+import io.etcdaws.backup.restore.rules.recovery.LastSignsOfLife;
+import io.etcdaws.backup.restore.rules.recovery.SignOfLife;
 import io.etcdaws.backup.rules.ExtraSnapshotRequest;
 import io.etcdaws.backup.rules.RecorderState;
 import io.etcdaws.backup.rules.SnapshotListing;
@@ -19,8 +21,6 @@ import io.etcdaws.backup.rules.jobs.BackupFacts.Recording;
 import io.etcdaws.backup.rules.jobs.BackupFacts.ScheduledSnapshots;
 import io.etcdaws.backup.rules.jobs.BackupFacts.SignsOfLife;
 import io.etcdaws.backup.rules.jobs.BackupFacts.SuspectMarks;
-import io.etcdaws.backup.rules.recovery.LastSignsOfLife;
-import io.etcdaws.backup.rules.recovery.SignOfLife;
 import io.etcdaws.membership.rules.Scene;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.OwnDataAgreement;

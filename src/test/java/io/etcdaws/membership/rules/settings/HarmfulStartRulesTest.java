@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.etcdaws.membership.UnitOptions;
+import io.etcdaws.membership.local.UnitOptions;
 import io.etcdaws.membership.rules.Gates;
 import io.etcdaws.membership.rules.Scene;
 import io.etcdaws.membership.rules.decision.Decision;

@@ -3,11 +3,11 @@ package io.etcdaws.membership.rules.worlds;
 import static io.etcdaws.Samples.date;
 
 import io.etcdaws.Samples;
-import io.etcdaws.backup.rules.recovery.AutomaticRecoveryRules;
-import io.etcdaws.backup.rules.recovery.LastSignsOfLife;
-import io.etcdaws.backup.rules.recovery.MemberPlacement;
-import io.etcdaws.backup.rules.recovery.SignOfLife;
-import io.etcdaws.backup.rules.recovery.TerminatedInstances;
+import io.etcdaws.backup.restore.rules.recovery.AutomaticRecoveryRules;
+import io.etcdaws.backup.restore.rules.recovery.LastSignsOfLife;
+import io.etcdaws.backup.restore.rules.recovery.MemberPlacement;
+import io.etcdaws.backup.restore.rules.recovery.SignOfLife;
+import io.etcdaws.backup.restore.rules.recovery.TerminatedInstances;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.OwnDataAgreement;
 import io.etcdaws.model.PeerState;

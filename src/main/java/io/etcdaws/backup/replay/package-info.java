@@ -1,5 +1,0 @@
-/** Adds recorded changes to a snapshot through the write-ahead log of a scratch etcd. */
-@NullMarked
-package io.etcdaws.backup.replay;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,5 @@
+/** Contains the jobs of the automatic recovery. */
+@NullMarked
+package io.etcdaws.backup.restore.recovery;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Decides whether a lost cluster is restored without an operator. */
-@NullMarked
-package io.etcdaws.backup.rules.recovery;
-
-import org.jspecify.annotations.NullMarked;

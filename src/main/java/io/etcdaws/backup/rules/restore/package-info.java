@@ -1,5 +1,0 @@
-/** Decides which data a restore uses, and whether its result is proven. */
-@NullMarked
-package io.etcdaws.backup.rules.restore;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Decides the next step of a restore. */
-@NullMarked
-package io.etcdaws.backup.rules.stages;
-
-import org.jspecify.annotations.NullMarked;
