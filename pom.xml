@@ -20,8 +20,7 @@
   </licenses>
 
   <properties>
-    <!-- Nodes run the jar with the Java of their distribution, which is 17 on Debian 12. -->
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- A fixed time, so that two builds of one commit give the same jar. -->
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
@@ -713,8 +712,8 @@
       <!-- With a release, javac always warns about sun.misc.Signal, the only way to handle SIGHUP. The plain build checks the release. -->
       <properties>
         <maven.compiler.release/>
-        <maven.compiler.source>17</maven.compiler.source>
-        <maven.compiler.target>17</maven.compiler.target>
+        <maven.compiler.source>25</maven.compiler.source>
+        <maven.compiler.target>25</maven.compiler.target>
       </properties>
       <build>
         <!-- In the same directory, the classes of a plain build would count as already checked. -->

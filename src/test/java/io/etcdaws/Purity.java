@@ -9,8 +9,6 @@ import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
-import io.etcdaws.model.etcd.HostAddress;
-import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -25,6 +23,7 @@ final class Purity extends ArchCondition<JavaClass> {
             java.lang.(Boolean|Integer|Long|Double)[.].*
             java.lang.(IllegalArgumentException|IllegalStateException|IncompatibleClassChangeError|MatchException)[.].*
             java.lang.Class[.](cast|isInstance)[(].*
+            java.net.InetAddress[.](ofLiteral|getHostAddress)[(].*
             java.net.URI[.](create|getScheme|getHost|getPort)[(].*
             java.nio.ByteBuffer[.].*
             java.nio.charset.StandardCharsets[.].*
@@ -47,10 +46,6 @@ final class Purity extends ArchCondition<JavaClass> {
             java.lang.String[.](toLowerCase|toUpperCase|getBytes)[(][)]
             java.lang.String[.](formatted[(].*|format[(]java.lang.String,.*|<init>[(].B(,int,int)?[)])
             """);
-
-    /** {@link HostAddress} passes only literals, which need no look-up. Java 17 has no other parser for IPv6 addresses. */
-    private static final Set<String> IN_ADDRESS =
-            Set.of("java.net.InetAddress.getByName(java.lang.String)", "java.net.InetAddress.getHostAddress()");
 
     Purity() {
         super("be pure");
@@ -82,8 +77,7 @@ final class Purity extends ArchCondition<JavaClass> {
                             .isPresent()
                     || !EXCEPT.matcher(member).matches();
         }
-        return (ALLOWED.matcher(member).matches() && !EXCEPT.matcher(member).matches())
-                || (access.getOriginOwner().isEquivalentTo(HostAddress.class) && IN_ADDRESS.contains(member));
+        return ALLOWED.matcher(member).matches() && !EXCEPT.matcher(member).matches();
     }
 
     private static String signature(AccessTarget target) {

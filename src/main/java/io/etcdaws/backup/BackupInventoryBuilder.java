@@ -82,7 +82,7 @@ public record BackupInventoryBuilder(BackupReader backup) {
                 Optional.of(id),
                 why,
                 isError,
-                backup.urlOfData(id).filter(any -> !backup.files().drillNotes().mayBeRefuted(id)));
+                backup.urlOfData(id).filter(_ -> !backup.files().drillNotes().mayBeRefuted(id)));
     }
 
     public static RestoreCandidate candidateOf(Snapshot snapshot) {

@@ -147,7 +147,7 @@ public final class BackupReader {
             if (listed.isPresent()) {
                 return listed;
             }
-        } catch (IOException e) {
+        } catch (IOException _) {
             // The snapshot itself tells whether the store answers.
         }
         Optional<Snapshot> found = snapshots.find(id);
@@ -168,8 +168,8 @@ public final class BackupReader {
                 .filter(it -> it.version().cluster().equals(data.cluster()))
                 .mapToLong(it -> it.revision() - 1)
                 .reduce(data.revision(), Math::max);
-        Optional<ChangeFileName> last = changes.lastAfter(start, any -> true);
-        return last.isPresent() || start == data.revision() ? last : changes.lastAfter(data.revision(), any -> true);
+        Optional<ChangeFileName> last = changes.lastAfter(start, _ -> true);
+        return last.isPresent() || start == data.revision() ? last : changes.lastAfter(data.revision(), _ -> true);
     }
 
     // What it lacks.
@@ -228,7 +228,7 @@ public final class BackupReader {
             if (!snapshots.recordedClusters().isEmpty() || !snapshots.group().exists()) {
                 return Optional.empty();
             }
-        } catch (IOException e) {
+        } catch (IOException _) {
             return Optional.empty(); // The failure is reported when the files are read.
         }
         return Optional.of(
@@ -271,7 +271,7 @@ public final class BackupReader {
                 && typed.cluster().stream().allMatch(serving.get().cluster()::equals)) {
             try {
                 RevisionAtTimeFinder.awaitRecorded(changesOf(serving.get().cluster()), revision, progress);
-            } catch (IOException e) {
+            } catch (IOException _) {
                 // The failure is reported when the changes are fetched.
             }
         }
@@ -281,7 +281,7 @@ public final class BackupReader {
     private BackupHistories historiesIfReadable() {
         try {
             return histories();
-        } catch (IOException e) {
+        } catch (IOException _) {
             return BackupHistories.NONE; // The failure is reported when the snapshots are needed.
         }
     }
@@ -330,7 +330,7 @@ public final class BackupReader {
             for (ClusterId cluster : snapshots.recordedClusters()) {
                 changesOf(cluster).first().ifPresent(file -> recordedSince.put(cluster, file.at()));
             }
-        } catch (IOException e) {
+        } catch (IOException _) {
             return Optional.empty(); // Changes may exist, so the time needs a proof.
         }
         return SnapshotAtTimeRules.momentOf(time, saved, recordedSince);

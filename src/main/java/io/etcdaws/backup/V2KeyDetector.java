@@ -41,7 +41,7 @@ public final class V2KeyDetector {
     private static boolean areOnDisk(EtcdData data) {
         try {
             return data.hasV2Keys();
-        } catch (IOException e) {
+        } catch (IOException _) {
             return false;
         }
     }

@@ -109,7 +109,7 @@ public final class DoctorCommand implements ReadOnlyCommand {
     private static Optional<String> versionOf(EtcdTrialStarter etcd) {
         try {
             return Optional.of(etcd.version());
-        } catch (IOException e) {
+        } catch (IOException _) {
             return Optional.empty();
         }
     }
@@ -122,7 +122,7 @@ public final class DoctorCommand implements ReadOnlyCommand {
             log = data.replaysV2Requests()
                     ? EtcdUpgradeChecks.Log.WITH_V2_REQUESTS
                     : EtcdUpgradeChecks.Log.WITHOUT_V2_REQUESTS;
-        } catch (IOException e) {
+        } catch (IOException _) {
             log = EtcdUpgradeChecks.Log.UNREADABLE;
         }
         return new Upgrade(to, data.optionsOfEtcd(), hasV2Keys, log);

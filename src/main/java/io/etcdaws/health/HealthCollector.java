@@ -267,7 +267,7 @@ public record HealthCollector(
             // etcd creates its directory when it first starts.
             FileStore disk = Files.getFileStore(Files.notExists(data) ? data.resolveSibling("") : data);
             return OptionalDouble.of((double) disk.getUsableSpace() / disk.getTotalSpace());
-        } catch (IOException e) {
+        } catch (IOException _) {
             // The check of the data reports a directory that is missing or not readable.
             return OptionalDouble.empty();
         }

@@ -107,7 +107,7 @@ public record PeriodicModeStatus(
                                     "http://" + ManagementServer.formatAddress(address) + "/status")
                             .join())
                     .map(page -> new Gson().fromJson(page, PeriodicModeStatus.class));
-        } catch (JsonParseException e) {
+        } catch (JsonParseException _) {
             return Optional.empty(); // another program listens there
         }
     }

@@ -133,8 +133,7 @@ record StatusReport(HealthCheckInput input) {
                 isOk.test(verdict),
                 verdict.shown(),
                 input.seen().group().name(),
-                InstanceCardBuilder.of(input.seen(), input.facts().metrics().quota(), address -> Optional.empty())
-                        .stream()
+                InstanceCardBuilder.of(input.seen(), input.facts().metrics().quota(), _ -> Optional.empty()).stream()
                         .map(this::row)
                         .toList(),
                 backup(),
@@ -255,7 +254,7 @@ record StatusReport(HealthCheckInput input) {
             lines.addAll(List.of("", "Also needs attention:"));
         }
         for (Problem other : others) {
-            boolean isAdvised = problems.get(0).fix().hasCommandsOf(other.fix());
+            boolean isAdvised = problems.getFirst().fix().hasCommandsOf(other.fix());
             lines.addAll(lines(isAdvised ? Problem.of(other.wording()) : other));
         }
         // Others choose the names of members and the reason of a pause.

@@ -18,7 +18,7 @@ public record DatabaseDirectory(Path dataDirectory) implements LocalDatabaseDire
     public OptionalLong freeBytes() {
         try {
             return OptionalLong.of(Files.getFileStore(path()).getUsableSpace());
-        } catch (IOException e) {
+        } catch (IOException _) {
             return OptionalLong.empty();
         }
     }
@@ -28,7 +28,7 @@ public record DatabaseDirectory(Path dataDirectory) implements LocalDatabaseDire
         try (Stream<Path> files = Files.list(path())) {
             return files.filter(file -> String.valueOf(file.getFileName()).startsWith("db.tmp."))
                     .toList();
-        } catch (IOException | UncheckedIOException e) {
+        } catch (IOException | UncheckedIOException _) {
             return List.of(); // Each round reports a data directory that cannot be read.
         }
     }

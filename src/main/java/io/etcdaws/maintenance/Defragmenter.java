@@ -151,7 +151,7 @@ public record Defragmenter(
 
     /** One of the voters, all of which serve whenever a step is due. */
     private EtcdEndpoint voter(Observation seen) {
-        return endpoint(ObservedCluster.in(seen).orElseThrow().view().voters().get(0), seen);
+        return endpoint(ObservedCluster.in(seen).orElseThrow().view().voters().getFirst(), seen);
     }
 
     private EtcdEndpoint endpoint(Member member, Observation seen) {

@@ -74,11 +74,11 @@ public record DiskSpaceJob(JobDependencies dependencies, LocalDatabaseDirectory 
             if (!told.equals(before.told())) {
                 space.report(dependencies.own(seen), member, shortage, view);
             }
-            return state -> new State(found, told);
+            return _ -> new State(found, told);
         } catch (EtcdException e) {
             // The rounds report an etcd that refuses writes or does not answer.
             log.debug("cannot report the free space of this node: {}; trying again in the next round", e.detail());
-            return state -> new State(found, Optional.empty());
+            return _ -> new State(found, Optional.empty());
         }
     }
 

@@ -63,6 +63,6 @@ public final class MembershipLock implements AutoCloseable {
     public void close() {
         // If this fails, the lock expires by itself.
         attempt.flatMap(LockAttempt::taken)
-                .ifPresent(lock -> EtcdException.await(client.unlock(via, lock).exceptionally(failure -> null)));
+                .ifPresent(lock -> EtcdException.await(client.unlock(via, lock).exceptionally(_ -> null)));
     }
 }

@@ -39,7 +39,7 @@ public record QuotaReaderJob(JobDependencies dependencies, LocalDatabaseDirector
         Defragmenter defragmenter = new Defragmenter(dependencies.client(), dependencies.endpoints(), disk);
         OptionalLong quota =
                 EtcdException.await(defragmenter.quotaAt(context.seen().self().address()));
-        return state -> new State(quota, context.now().plus(retryAfter()));
+        return _ -> new State(quota, context.now().plus(retryAfter()));
     }
 
     @Override

@@ -85,7 +85,7 @@ public record ActorAssembly(
                 backup,
                 Optional.empty(),
                 () -> OwnDataAgreement.UNKNOWN,
-                new Listeners(rounds, conditions, AwsCallListener.NONE, credentials -> {}));
+                new Listeners(rounds, conditions, AwsCallListener.NONE, _ -> {}));
     }
 
     /** A peer has {@code patience} probe timeouts to answer. An answer of AWS is reused for {@code scanMaxAge}. */
@@ -99,7 +99,7 @@ public record ActorAssembly(
             InstanceMetadata metadata = ImdsClient.create(system, aws);
             AwsGroupSource group = AwsGroupSource.create(system, aws, listeners.awsCalls());
             // The client is closed with its run, because a reload creates another one.
-            result.minimalCompletionStage().whenComplete((outcome, failure) -> group.close());
+            result.minimalCompletionStage().whenComplete((_, _) -> group.close());
             int patience = settings.reconcile().mode() == Mode.PLAN ? PATIENCE_OF_COMMANDS : 1;
             HttpEtcdClient etcd = client.apply(system);
             ReconcilerPorts ports = ports(

@@ -155,7 +155,7 @@ public final class ClusterAccess {
         ActorAssembly.Observing observing = new ActorAssembly.Observing(metadata, aws(), patience, Duration.ZERO);
         CompletableFuture<RunResult> failure = new CompletableFuture<>();
         Behavior<ReadOnlyObserver.Command> behavior = ActorAssembly.of(
-                        settings, any -> client, RoundListener.NONE, conditions, EarlierBackupSource.UNUSED)
+                        settings, _ -> client, RoundListener.NONE, conditions, EarlierBackupSource.UNUSED)
                 .readOnlyObserver(observing, failure);
         ActorRef<ReadOnlyObserver.Command> readOnlyObserver =
                 system.systemActorOf(behavior, "read-only-observer-" + STARTS.incrementAndGet(), Props.empty());

@@ -51,7 +51,7 @@ public record SaveLogIndexJob(JobDependencies dependencies, HighestLogIndexStore
             State after = new State(
                     noteIfChanged(state.stamp(), seen),
                     dependencies.clock().now().plus(BETWEEN_NOTES));
-            return before -> after;
+            return _ -> after;
         });
     }
 
@@ -65,7 +65,7 @@ public record SaveLogIndexJob(JobDependencies dependencies, HighestLogIndexStore
             MemberStatus status = EtcdException.await(dependencies.client().status(dependencies.own(seen)));
             store.note(new Identity(status.self(), status.cluster()), status.index());
             return stamp;
-        } catch (EtcdException e) {
+        } catch (EtcdException _) {
             return noted; // The rounds report a member that does not answer.
         }
     }

@@ -62,7 +62,7 @@ public final class ClusterFinder {
     /** Like {@link Observation#clusters}, but a cluster that has a leader counts as serving although it has the alarm CORRUPT. */
     public static FoundClusters findApartFromAlarm(Observation observation) {
         Map<HostAddress, PeerState> peers = new HashMap<>(observation.peers());
-        peers.replaceAll((address, state) -> state instanceof Serving serving ? serving.apartFromAlarm() : state);
+        peers.replaceAll((_, state) -> state instanceof Serving serving ? serving.apartFromAlarm() : state);
         return peers.equals(observation.peers())
                 ? observation.clusters()
                 : find(observation.group(), observation.self(), peers);
@@ -97,7 +97,7 @@ public final class ClusterFinder {
 
     private static FoundClusters findWithQuorum(
             List<Serving> healthy, Map<HostAddress, PeerState> peers, ScalingGroup group) {
-        List<ClusterId> ids = List.of(healthy.get(0).cluster());
+        List<ClusterId> ids = List.of(healthy.getFirst().cluster());
         Optional<ClusterView> view = leader(healthy)
                 .or(() -> agreedByMajority(healthy))
                 .map(source -> view(source.cluster(), source.members(), source.leader(), peers, group));
@@ -162,7 +162,7 @@ public final class ClusterFinder {
                 .or(() -> only(answers, HoldsData.class).map(HoldsData::members).findFirst())
                 .orElse(List.of());
         return new FoundClusters(
-                Kind.NO_QUORUM, ids, Optional.of(view(ids.get(0), members, Optional.empty(), peers, group)));
+                Kind.NO_QUORUM, ids, Optional.of(view(ids.getFirst(), members, Optional.empty(), peers, group)));
     }
 
     private static ClusterView view(

@@ -94,7 +94,7 @@ public record ClusterTag(
                     .toList();
             return !ids.isEmpty() && ids.stream().allMatch(Optional::isPresent)
                     ? Optional.of(new PendingRestore(
-                            ids.get(0).orElseThrow(),
+                            ids.getFirst().orElseThrow(),
                             ids.stream().skip(1).flatMap(Optional::stream).toList(),
                             replace))
                     : Optional.empty();
@@ -110,7 +110,7 @@ public record ClusterTag(
                 replaced.stream().distinct().filter(old -> !old.equals(cluster)).toList());
         while (kept.size() > 1
                 && text(cluster, kept, forming, restore, recovery).length() > LONGEST) {
-            kept.remove(kept.size() - 1);
+            kept.removeLast();
         }
         replaced = List.copyOf(kept);
         if (text(cluster, kept, forming, restore, recovery).length() > LONGEST) {

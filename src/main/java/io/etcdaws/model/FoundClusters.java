@@ -53,6 +53,6 @@ public record FoundClusters(Kind kind, List<ClusterId> ids, Optional<ClusterView
 
     /** The only cluster that has quorum, even if its members are not certain. */
     public Optional<ClusterId> serving() {
-        return serves() && !isSeveral() ? Optional.of(ids.get(0)) : Optional.empty();
+        return serves() && !isSeveral() ? Optional.of(ids.getFirst()) : Optional.empty();
     }
 }

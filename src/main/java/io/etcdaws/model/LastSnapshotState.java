@@ -153,7 +153,7 @@ public record LastSnapshotState(boolean possible, Optional<Attempt> attempt, boo
         }
         return ObservedCluster.withQuorum(seen)
                 .flatMap(seen.process().actions().promotionCheck()::whyOwnVoterStays)
-                .map(any -> Cause.DISPUTE);
+                .map(_ -> Cause.DISPUTE);
     }
 
     private static boolean anotherVoterStays(Observation seen) {

@@ -78,7 +78,7 @@ public record OwnDataAgreement(
     public Set<Identity> doubted() {
         return of.stream()
                 .flatMap(own -> Stream.concat(
-                                outvoted.stream(), Stream.of(own.member()).filter(any -> disputed))
+                                outvoted.stream(), Stream.of(own.member()).filter(_ -> disputed))
                         .map(member -> new Identity(member, own.cluster())))
                 .filter(it -> !differs(it))
                 .collect(Collectors.toSet());

@@ -31,7 +31,7 @@ public record PromotionCheckResult(
     }
 
     public Optional<String> whyOwnVoterStays(ClusterView view) {
-        return undecided.filter(any -> isAbout(view));
+        return undecided.filter(_ -> isAbout(view));
     }
 
     public Set<MemberId> disputedIn(ClusterView view) {

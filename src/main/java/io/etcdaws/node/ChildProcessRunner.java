@@ -30,10 +30,10 @@ public record ChildProcessRunner(Map<String, String> environment, Function<List<
     }
 
     static Duration limitOf(List<String> command) {
-        if (command.get(0).equals("timeout") || command.contains("--timeout")) {
+        if (command.getFirst().equals("timeout") || command.contains("--timeout")) {
             return Duration.ofDays(7); // It has its own limit, which the operator may have chosen.
         }
-        return SLOW.contains(new File(command.get(0)).getName()) ? Duration.ofHours(2) : Duration.ofMinutes(10);
+        return SLOW.contains(new File(command.getFirst()).getName()) ? Duration.ofHours(2) : Duration.ofMinutes(10);
     }
 
     @Override

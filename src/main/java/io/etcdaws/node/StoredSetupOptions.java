@@ -44,6 +44,6 @@ public record StoredSetupOptions(List<String> words) {
 
     /** The last value. */
     public Optional<String> value(String option) {
-        return values(option).stream().reduce((earlier, later) -> later);
+        return values(option).stream().reduce((_, later) -> later);
     }
 }

@@ -12,12 +12,11 @@ import java.time.Instant;
 /** Writes records as JSON for programs. */
 public final class Json {
     private static final JsonSerializer<Enum<?>> NAMES =
-            (value, type, context) -> new JsonPrimitive(ObservationText.name(value));
-    private static final JsonSerializer<Instant> MOMENTS =
-            (moment, type, context) -> new JsonPrimitive(moment.toString());
+            (value, _, _) -> new JsonPrimitive(ObservationText.name(value));
+    private static final JsonSerializer<Instant> MOMENTS = (moment, _, _) -> new JsonPrimitive(moment.toString());
 
     private static final JsonSerializer<Problem> PROBLEMS =
-            (problem, type, context) -> context.serialize(problem.shown(null, null));
+            (problem, _, context) -> context.serialize(problem.shown(null, null));
 
     private static final Gson GSON = new GsonBuilder()
             .setPrettyPrinting()

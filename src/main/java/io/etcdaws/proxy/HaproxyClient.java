@@ -48,7 +48,7 @@ public record HaproxyClient(Path directory) {
     boolean findsNoMemberAlive() {
         try {
             return ProxyOutage.isShownBy(ask(ProxyOutage.QUESTION));
-        } catch (IOException e) {
+        } catch (IOException _) {
             return false;
         }
     }
@@ -69,7 +69,7 @@ public record HaproxyClient(Path directory) {
     boolean usesOtherThan(HealthCheckCertificate certificate) {
         try {
             return !uses(certificate);
-        } catch (IOException e) {
+        } catch (IOException _) {
             return false;
         }
     }
@@ -119,7 +119,7 @@ public record HaproxyClient(Path directory) {
             ByteArrayOutputStream answer = new ByteArrayOutputStream();
             for (ByteBuffer part = ByteBuffer.allocate(8192); channel.read(part) >= 0; part.clear()) {
                 answer.write(part.array(), 0, part.position());
-                if (selector.select(ready -> {}, TIMEOUT.toMillis()) == 0) {
+                if (selector.select(_ -> {}, TIMEOUT.toMillis()) == 0) {
                     throw new IOException("timed out");
                 }
             }

@@ -28,7 +28,7 @@ record HealthCheckCertificate(String pem, String fingerprint) {
         }
         List<X509Certificate> chain = load(etcd.tls().client().certFile().get()).certificates();
         PrivateKey key = load(etcd.tls().client().keyFile().get()).privateKey();
-        if (!Signatures.belongTogether(chain.get(0), key)) {
+        if (!Signatures.belongTogether(chain.getFirst(), key)) {
             throw new IOException(
                     "the key in " + etcd.tls().client().keyFile().get() + " does not belong to the certificate in "
                             + etcd.tls().client().certFile().get());
@@ -38,7 +38,7 @@ record HealthCheckCertificate(String pem, String fingerprint) {
             pem.append(Pem.write("CERTIFICATE", certificate.getEncoded()));
         }
         byte[] fingerprint =
-                MessageDigest.getInstance("SHA-1").digest(chain.get(0).getEncoded());
+                MessageDigest.getInstance("SHA-1").digest(chain.getFirst().getEncoded());
         return Optional.of(new HealthCheckCertificate(
                 pem + Pem.write("PRIVATE KEY", key.getEncoded()), HexFormat.of().formatHex(fingerprint)));
     }

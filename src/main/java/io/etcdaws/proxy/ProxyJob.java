@@ -122,7 +122,7 @@ public record ProxyJob(JobDependencies dependencies) implements Job<ProxyJob.Sta
     private static void store(Path file, String text) throws IOException {
         byte[] content = text.getBytes(StandardCharsets.UTF_8);
         if (!Files.exists(file) || !Arrays.equals(Files.readAllBytes(file), content)) {
-            AtomicFile.replace(file, (out, temporary) -> out.write(content));
+            AtomicFile.replace(file, (out, _) -> out.write(content));
             log.info("wrote {}", file);
         }
     }

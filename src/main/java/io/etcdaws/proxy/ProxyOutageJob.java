@@ -46,7 +46,7 @@ public record ProxyOutageJob(JobDependencies dependencies, Runnable startRound)
                             ? Optional.of(search(state.outage(), context.now()))
                             : Optional.empty();
                     State next = new State(dependencies.clock().now().plus(PAUSE), outage);
-                    return any -> next;
+                    return _ -> next;
                 }));
     }
 

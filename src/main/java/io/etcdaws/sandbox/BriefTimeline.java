@@ -92,7 +92,7 @@ final class BriefTimeline {
     }
 
     private void tellStart(NodeNews news) {
-        List<String> log = onceLogs.computeIfAbsent(news.id(), id -> new ArrayList<>());
+        List<String> log = onceLogs.computeIfAbsent(news.id(), _ -> new ArrayList<>());
         news.once().stream().map(BriefTimeline::message).forEach(log::add);
         if (news.peersFile().isEmpty()) {
             return;

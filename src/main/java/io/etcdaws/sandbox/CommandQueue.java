@@ -52,7 +52,7 @@ final class CommandQueue {
             reporter.terminal().typed(line);
             type(line);
         });
-        end.whenComplete((done, failure) -> {
+        end.whenComplete((_, failure) -> {
             if (failure != null) {
                 reporter.refuse("cannot read the keyboard: " + failure.getMessage());
             } else if (reporter.terminal().isLive()) {
@@ -94,7 +94,7 @@ final class CommandQueue {
     void restoreEnded(int exitCode, List<String> output) {
         // The advised commands below a message are indented.
         String lastMessage =
-                output.stream().filter(line -> line.matches("\\S.*")).reduce("", (earlier, later) -> later);
+                output.stream().filter(line -> line.matches("\\S.*")).reduce("", (_, later) -> later);
         restores.add(new RestoreResult(exitCode, lastMessage));
     }
 

@@ -21,7 +21,7 @@ record NodeState(
         NodeStatus status,
         Optional<EtcdStatus> etcdStatus) {
     Optional<ReportedRound> latest() {
-        return status.rounds().stream().reduce((older, newer) -> newer);
+        return status.rounds().stream().reduce((_, newer) -> newer);
     }
 
     boolean etcdIs(EtcdState state) {

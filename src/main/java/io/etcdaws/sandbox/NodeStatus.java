@@ -4,7 +4,6 @@ import io.etcdaws.health.page.RecordingView;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -46,13 +45,12 @@ record NodeStatus(
     List<ReportedRound> rounds() {
         List<ReportedRound> rounds = new ArrayList<>(history);
         rounds.removeIf(round -> round.decision().isEmpty() && !round.failed());
-        Collections.reverse(rounds);
-        return rounds;
+        return rounds.reversed();
     }
 
     /** The reason, followed by the facts. These are only known of the latest round. */
     List<String> evidence(ReportedRound round) {
-        List<String> facts = decision != null && round.equals(history.get(0)) ? decision.evidence() : List.of();
+        List<String> facts = decision != null && round.equals(history.getFirst()) ? decision.evidence() : List.of();
         Stream<String> why = Stream.of(round.why()).filter(it -> !it.isEmpty());
         return Stream.concat(why, facts.stream()).toList();
     }

@@ -88,7 +88,7 @@ public final class Sandbox {
         this.reporter = new SandboxReporter(terminal, new RecentEvents(), options.brief());
         this.timeline = new SandboxTimeline(reporter, state);
         this.briefTimeline = Optional.of(new BriefTimeline(terminal::print, this::printDetails))
-                .filter(it -> options.brief());
+                .filter(_ -> options.brief());
         this.commands = new CommandQueue(reporter, script, options.automaticRecovery());
         ActorSystem<Void> system = ActorSystems.start("sandbox");
         this.emulatedGroup = new EmulatedGroup(GROUP, addresses.prefix(), options.nodes(), InstantSource.system());
@@ -124,9 +124,9 @@ public final class Sandbox {
     private static List<SandboxAction> readScript(Path script) {
         try {
             return SandboxAction.parseScript(Files.readAllLines(script));
-        } catch (NoSuchFileException e) {
+        } catch (NoSuchFileException _) {
             throw new SandboxException("there is no script " + script);
-        } catch (CharacterCodingException e) {
+        } catch (CharacterCodingException _) {
             throw new SandboxException("the script " + script + " is not UTF-8 text");
         } catch (IOException e) {
             throw new SandboxException("cannot read the script " + script + ": " + e.getMessage());

@@ -167,7 +167,7 @@ record SandboxActionRunner(
         List<NodeState> leader = state.find("leader");
         require(!leader.isEmpty(), "no etcd leads a cluster now");
         reporter.echo(command.verb() + " " + command.argument());
-        machines.with(leader.get(0).instance().id(), action);
+        machines.with(leader.getFirst().instance().id(), action);
     }
 
     private void call(SandboxProgramCall call, SandboxState state) {

@@ -64,7 +64,7 @@ record SandboxProgramCall(Optional<String> node, String line) {
                 !running.isEmpty(),
                 node.map(it -> "there is no running node '" + it + "'").orElse("no instance is running"));
         require(node.isEmpty() || running.size() == 1, "a command runs on one node; name it by its number");
-        return running.stream().filter(NodeState::leads).findFirst().orElse(running.get(running.size() - 1));
+        return running.stream().filter(NodeState::leads).findFirst().orElse(running.getLast());
     }
 
     private static List<String> split(String line) {

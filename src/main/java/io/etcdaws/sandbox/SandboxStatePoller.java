@@ -43,7 +43,7 @@ record SandboxStatePoller(ActorSystem<?> system, EmulatedGroup emulatedGroup, Sa
     private record ListedMember(
             @SerializedName("ID") BigInteger id, @Nullable String name, List<URI> peerURLs, boolean isLearner) {
         MemberState toState(Optional<BigInteger> leader) {
-            String host = peerURLs.get(0).getHost();
+            String host = peerURLs.getFirst().getHost();
             boolean leads = leader.filter(id::equals).isPresent();
             return new MemberState(id.toString(16), Objects.toString(name, ""), host, isLearner, leads);
         }
@@ -113,7 +113,7 @@ record SandboxStatePoller(ActorSystem<?> system, EmulatedGroup emulatedGroup, Sa
     private static <T> Optional<T> parse(Optional<String> body, Class<T> type) {
         try {
             return body.map(json -> GSON.fromJson(json, type));
-        } catch (JsonParseException e) {
+        } catch (JsonParseException _) {
             return Optional.empty();
         }
     }

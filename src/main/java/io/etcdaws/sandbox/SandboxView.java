@@ -108,7 +108,7 @@ final class SandboxView {
                     node.name() + " is isolated", Fix.of("choose Reconnect on its card, or type: heal " + number)));
         }
         return node.etcd().filter(EtcdState.HANGS::equals).stream()
-                .map(it -> new Problem(
+                .map(_ -> new Problem(
                         "etcd on " + node.name() + " is frozen",
                         Fix.of("choose More, Resume etcd on its card, or type: resume " + number)));
     }

@@ -24,14 +24,14 @@ final class ScreenFormatter {
 
     /** Whose reasons are shown, depending on the space. */
     private static final List<Predicate<ReportedRound>> REASONS =
-            List.of(round -> true, round -> !round.converged(), round -> false);
+            List.of(_ -> true, round -> !round.converged(), _ -> false);
 
     static final int PAGE_FRAME = 2;
 
     private ScreenFormatter() {}
 
     static List<String> state(SandboxState state) {
-        return state(state, true, round -> true);
+        return state(state, true, _ -> true);
     }
 
     private static List<String> state(SandboxState state, boolean wide, Predicate<ReportedRound> reasons) {
@@ -71,8 +71,8 @@ final class ScreenFormatter {
                 .map(reasons -> state(state, columns >= WIDE, reasons))
                 .filter(table -> table.size() + 1 + LEAST_TIMELINE + tail.size() <= rows)
                 .findFirst();
-        List<String> lines = new ArrayList<>(fitting.orElseGet(() -> state(state, columns >= WIDE, round -> false)));
-        if (lines.get(0).length() > columns) {
+        List<String> lines = new ArrayList<>(fitting.orElseGet(() -> state(state, columns >= WIDE, _ -> false)));
+        if (lines.getFirst().length() > columns) {
             lines.set(0, summary(state));
         }
         lines.add("");
@@ -80,7 +80,7 @@ final class ScreenFormatter {
         if (fitting.isEmpty()) {
             lines.removeIf(String::isEmpty);
         }
-        int room = Math.min(timeline.size(), Math.max(0, rows - lines.size()));
+        int room = Math.clamp(rows - lines.size(), 0, timeline.size());
         int end = lines.size() - (fitting.isPresent() ? tail.size() : 1);
         lines.addAll(end, timeline.subList(timeline.size() - room, timeline.size()));
         return lines.stream().limit(rows).map(line -> cut(line, columns)).toList();

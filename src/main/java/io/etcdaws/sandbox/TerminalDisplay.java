@@ -78,7 +78,7 @@ final class TerminalDisplay {
         ProcessBuilder test = new ProcessBuilder("sh", "-c", "test -t 0 && test -t 1").inheritIO();
         try {
             return askTerminal(test).exitCode() == 0;
-        } catch (IOException e) {
+        } catch (IOException _) {
             return false;
         }
     }
@@ -87,7 +87,7 @@ final class TerminalDisplay {
         ProcessBuilder stty = new ProcessBuilder("stty", "size").redirectInput(ProcessBuilder.Redirect.INHERIT);
         try (Scanner numbers = new Scanner(askTerminal(stty).output())) {
             return Optional.of(new Size(numbers.nextInt(), numbers.nextInt()));
-        } catch (IOException | NoSuchElementException | CancellationException e) {
+        } catch (IOException | NoSuchElementException | CancellationException _) {
             return Optional.empty();
         }
     }
@@ -127,7 +127,7 @@ final class TerminalDisplay {
     private void add(String line) {
         timeline.add(line);
         if (timeline.size() > MOST_LINES) {
-            timeline.remove(0);
+            timeline.removeFirst();
         }
         if (!live) {
             out.println(line);

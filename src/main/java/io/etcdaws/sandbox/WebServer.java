@@ -68,7 +68,7 @@ record WebServer(
                         .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                         .redirectError(ProcessBuilder.Redirect.DISCARD)
                         .start();
-            } catch (IOException e) {
+            } catch (IOException _) {
                 // The URL is printed, too.
             }
         }

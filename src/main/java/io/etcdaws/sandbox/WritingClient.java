@@ -87,7 +87,7 @@ final class WritingClient {
         if (known.isEmpty()) {
             return false;
         }
-        url = known.contains(url) ? url : known.get(0);
+        url = known.contains(url) ? url : known.getFirst();
         boolean isNew = writesNewKeys;
         String key = encoded(isNew ? KEY + "/" + ++attempts : KEY);
         boolean written = ask(url + "/v3/kv/put", Map.of("key", key), TIMEOUT).isPresent();
@@ -150,7 +150,7 @@ final class WritingClient {
     private List<Integer> countBySecond(boolean succeeded, long until) {
         Map<Long, Integer> counts = writes.stream()
                 .filter(write -> write.succeeded() == succeeded)
-                .collect(Collectors.toMap(Write::second, write -> 1, Integer::sum));
+                .collect(Collectors.toMap(Write::second, _ -> 1, Integer::sum));
         return LongStream.rangeClosed(until - SECONDS_KEPT + 1, until)
                 .mapToObj(second -> counts.getOrDefault(second, 0))
                 .toList();

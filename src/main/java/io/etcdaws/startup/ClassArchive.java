@@ -49,7 +49,7 @@ record ClassArchive(Path jar, Path file) {
             PosixFileAttributes found = Files.readAttributes(path, PosixFileAttributes.class, NOFOLLOW_LINKS);
             return List.of("root", ProcessUser.name()).contains(found.owner().getName())
                     && Collections.disjoint(found.permissions(), Set.of(GROUP_WRITE, OTHERS_WRITE));
-        } catch (IOException e) {
+        } catch (IOException _) {
             return false;
         }
     }
@@ -67,7 +67,7 @@ record ClassArchive(Path jar, Path file) {
         command.addAll(0, List.of("/usr/bin/nice", "-n", "19"));
         try {
             silently(command).start();
-        } catch (IOException e) {
+        } catch (IOException _) {
             // Later starts work without the archive, too.
         }
     }

@@ -38,7 +38,7 @@ final class Relaunch {
         try {
             List<String> properties = commandLine.subList(0, commandLine.indexOf("-jar"));
             return canEndWithParent() ? OptionalInt.of(runChild(properties, arguments)) : OptionalInt.empty();
-        } catch (IOException e) {
+        } catch (IOException _) {
             return OptionalInt.empty(); // No process was started.
         }
     }

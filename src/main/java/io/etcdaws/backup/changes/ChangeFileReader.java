@@ -52,9 +52,9 @@ public final class ChangeFileReader {
                 new BufferedInputStream(new GZIPInputStream(content, BUFFER_BYTES), BUFFER_BYTES))) {
             readHead(in, cluster);
             new ChangeFileReader(in, file, listener).readRecords();
-        } catch (EOFException e) {
+        } catch (EOFException _) {
             throw damaged("it is empty or cut off");
-        } catch (ZipException e) {
+        } catch (ZipException _) {
             throw damaged("its compressed data is corrupt");
         }
     }

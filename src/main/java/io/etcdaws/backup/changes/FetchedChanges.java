@@ -65,7 +65,7 @@ public record FetchedChanges(
      */
     public static FetchedChanges from(
             ChangeFileDirectory files, long after, PointInTime until, long horizon, Path directory) throws IOException {
-        return from(files, after, until, horizon, directory, revisions -> {});
+        return from(files, after, until, horizon, directory, _ -> {});
     }
 
     /** The same, but it tells by how many revisions each file has led further. */

@@ -84,7 +84,7 @@ public record RevisionAtTimeFinder(
             List<OfCluster> proven =
                     all.stream().filter(it -> it.proof().revision().isPresent()).toList();
             if (proven.size() == 1) {
-                OfCluster found = proven.get(0);
+                OfCluster found = proven.getFirst();
                 return PointInTime.proven(TimeProof.of(found.proof(), found.reads()), found.id(), savedAfter(time));
             }
             if (proven.size() > 1) {

@@ -107,7 +107,7 @@ public record ListCommand(Function<Settings, Optional<RecordingHealth>> periodic
                                 .map(SnapshotNameFiles.Entry::name)
                                 .toList(),
                         Optional.ofNullable(ranges.get(snapshot.id().cluster()))
-                                .filter(any -> !snapshot.isSuspect())
+                                .filter(_ -> !snapshot.isSuspect())
                                 .flatMap(it -> it.around(snapshot.revision()))))
                 .toList();
         CommandReport report = CommandReport.of(

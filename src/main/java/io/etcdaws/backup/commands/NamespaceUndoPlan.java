@@ -196,7 +196,7 @@ record NamespaceUndoPlan(NamespaceDifference difference, KeySpace etcd) implemen
                         ExitCode.REFUSED,
                         new Problem(
                                 difference.past().namespace() + " still lacks " + objects(needed) + ", such as "
-                                        + needed.get(0).key(),
+                                        + needed.getFirst().key(),
                                 Fix.of("solve what the plan says is in the way, then run", again())));
     }
 

@@ -53,7 +53,7 @@ public record RecordingHealthReader(
         // No member continues an abandoned history.
         BackupHistories histories = seen.isPresent() ? snapshots.histories() : BackupHistories.NONE;
         Optional<ClusterId> live =
-                Optional.of(histories.clusterOf(cluster)).filter(any -> !histories.isAbandoned(cluster));
+                Optional.of(histories.clusterOf(cluster)).filter(_ -> !histories.isAbandoned(cluster));
         Optional<Duration> interval = settings.backup().changes().interval();
         boolean recordable = interval.isPresent()
                 && settings.policy().role() == DecisionPolicy.Role.MEMBER
@@ -102,7 +102,7 @@ public record RecordingHealthReader(
             EtcdEndpoint member = access.endpoint(address.get());
             ChangeSource.Position position = new HttpChangeSource(access.client(), member).position();
             return position.cluster().equals(cluster) ? OptionalLong.of(position.revision()) : OptionalLong.empty();
-        } catch (EtcdException e) {
+        } catch (EtcdException _) {
             return OptionalLong.empty();
         }
     }

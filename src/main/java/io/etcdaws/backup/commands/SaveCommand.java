@@ -125,7 +125,7 @@ public final class SaveCommand implements MutatingCommand<SaveCommand.Plan> {
         if (!ids.isEmpty()) {
             throw new CommandFailedException(
                     ExitCode.CONFIGURATION,
-                    "snapshot " + ids.get(0) + " has the name " + name
+                    "snapshot " + ids.getFirst() + " has the name " + name
                             + " already. Nothing was saved. Choose another name");
         }
     }
@@ -183,7 +183,7 @@ public final class SaveCommand implements MutatingCommand<SaveCommand.Plan> {
                             failure -> failure instanceof EtcdException it
                                     && it.kind() != EtcdException.Kind.CONNECTION_REFUSED);
             return true;
-        } catch (EtcdException e) {
+        } catch (EtcdException _) {
             return false; // The data of a member without quorum may be the only copy, so it is still saved.
         }
     }

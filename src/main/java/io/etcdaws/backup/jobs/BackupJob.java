@@ -28,7 +28,7 @@ interface BackupJob<S> extends Job<S, BackupJobContext> {
                 .backup()
                 .snapshots()
                 .location()
-                .flatMap(any -> dependencies().settings().backup().changes().interval());
+                .flatMap(_ -> dependencies().settings().backup().changes().interval());
     }
 
     /** For work that copies the whole database. */

@@ -115,7 +115,7 @@ public record MarkSuspectBackupJob(BackupJobDependencies dependencies)
 
     private Optional<Work<State>> dueForSnapshots(State state, BackupJobContext context) {
         return state.unmarked()
-                .filter(any -> context.facts().mayMarkSnapshots())
+                .filter(_ -> context.facts().mayMarkSnapshots())
                 .map(proof -> new Work<>(BackupJob.STORE_DEADLINE, () -> mark(proof, context.seen())));
     }
 

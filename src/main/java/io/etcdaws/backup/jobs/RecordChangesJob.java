@@ -123,7 +123,7 @@ public final class RecordChangesJob implements BackupJob<RecordChangesJob.State>
                 recorder.map(it -> it.state(failure)),
                 recorder.flatMap(it -> it.requests().latest()),
                 works && recorder.filter(ChangeRecorder::lacksSnapshot).isPresent());
-        return state -> after;
+        return _ -> after;
     }
 
     /** Returns whether the recording is known to work. */
@@ -157,7 +157,7 @@ public final class RecordChangesJob implements BackupJob<RecordChangesJob.State>
         ChangeSource.Position position;
         try {
             position = member.position();
-        } catch (EtcdException e) {
+        } catch (EtcdException _) {
             return false; // The rounds report a member that does not answer. Other nodes record meanwhile.
         }
         return proceed(

@@ -57,7 +57,7 @@ public record RestorableRangesJob(BackupJobDependencies dependencies) implements
             Optional<ChangeFileName> gap = next.newest()
                     .filter(ChangeFileName::gap)
                     .or(() -> next.lost().equals(report.lost()) ? Optional.empty() : next.lost())
-                    .or(() -> lastGap.filter(any -> next.history().equals(report.history())));
+                    .or(() -> lastGap.filter(_ -> next.history().equals(report.history())));
             return new Heard(when, next, gap);
         }
 

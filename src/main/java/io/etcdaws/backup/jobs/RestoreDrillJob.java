@@ -153,7 +153,7 @@ public record RestoreDrillJob(BackupJobDependencies dependencies) implements Bac
                 snapshots.drillNotes().failedDrill().or(outcome::failure),
                 stillSkipped,
                 repeat);
-        return state -> after;
+        return _ -> after;
     }
 
     private static Optional<Snapshot> justSaved(

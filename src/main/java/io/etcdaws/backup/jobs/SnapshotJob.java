@@ -262,7 +262,7 @@ public record SnapshotJob(BackupJobDependencies dependencies) implements BackupJ
             SnapshotListing listing, Optional<String> problem, BackupJobContext context) {
         Instant now = listing.storeTime(context.wallClock(), context.now());
         Optional<String> withheld =
-                listing.withheld().map(SnapshotListing.Withheld::why).filter(any -> problem.isEmpty());
+                listing.withheld().map(SnapshotListing.Withheld::why).filter(_ -> problem.isEmpty());
         return location()
                 .map(it -> BackupStatus.after(
                         now, interval(), it, listing.newest(), problem.or(() -> withheld), Optional.empty()))

@@ -126,7 +126,7 @@ final class GarbageCollectorProbe {
         KeySpace.Write write = new KeySpace.Write(
                 ByteString.fromArrayUnsafe(key.key().toBytes()), 0, Optional.of(ByteString.fromString(value)));
         // A probe that was never written would look like an answer.
-        if (!etcd.write(List.of(write)).done().get(0)) {
+        if (!etcd.write(List.of(write)).done().getFirst()) {
             throw new IOException("etcd did not accept the probe " + key.key());
         }
         return key;

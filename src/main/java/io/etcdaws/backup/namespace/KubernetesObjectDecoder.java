@@ -41,7 +41,7 @@ public final class KubernetesObjectDecoder {
                     .get(2, "spec")
                     .text(2, "leaseDurationSeconds");
             return Optional.of(Duration.ofSeconds(Long.parseLong(seconds)));
-        } catch (IOException | NumberFormatException e) {
+        } catch (IOException | NumberFormatException _) {
             return Optional.empty();
         }
     }
@@ -60,7 +60,7 @@ public final class KubernetesObjectDecoder {
                     metadata.all(9, "deletionTimestamp").isEmpty() ? unmarked : stageOfDeletion(key, object);
             return new KubernetesObject(
                     key, revision, metadata.text(5, "uid"), life, owners(metadata), holds(key, object));
-        } catch (IOException e) {
+        } catch (IOException _) {
             // An encrypted value is written back as it is.
             return new KubernetesObject(key, revision, "", unmarked, List.of(), List.of());
         }

@@ -32,7 +32,7 @@ sealed interface KubernetesObjectFields {
     /** A missing field is empty. */
     default KubernetesObjectFields get(int number, String name) throws IOException {
         List<KubernetesObjectFields> all = all(number, name);
-        return all.isEmpty() ? new OfProtobuf(ByteString.emptyByteString()) : all.get(0);
+        return all.isEmpty() ? new OfProtobuf(ByteString.emptyByteString()) : all.getFirst();
     }
 
     /** Fails for another format. Of JSON, it keeps only the named parts, because their tree needs much memory. */

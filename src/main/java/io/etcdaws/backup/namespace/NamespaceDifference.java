@@ -67,7 +67,7 @@ public record NamespaceDifference(
     /** The warnings, and those that help only before the first write. */
     public List<String> warningsOfPlan() {
         return Stream.concat(
-                        warnings.stream(), collectorIdleAt.map(any -> GarbageCollectorState.NOT_ASKED_WARNING).stream())
+                        warnings.stream(), collectorIdleAt.map(_ -> GarbageCollectorState.NOT_ASKED_WARNING).stream())
                 .toList();
     }
 

@@ -105,7 +105,7 @@ public final class NamespaceUndo {
                 break;
             }
             progress.accept(ObservationText.count(deleted.size(), "object") + " did not stay, such as "
-                    + deleted.get(0).key() + "; trying again");
+                    + deleted.getFirst().key() + "; trying again");
             write(deleted);
             lost = watch(objects);
         }
@@ -155,7 +155,7 @@ public final class NamespaceUndo {
     /** Controllers may have given up on the objects while the namespace was missing. Any write makes them try again. */
     private void wakeControllers(List<KubernetesObject> objects) throws IOException {
         // A conflict here is an ordinary update, so it must not count as a taken key.
-        UndoWriter rewrites = new UndoWriter(etcd, line -> {});
+        UndoWriter rewrites = new UndoWriter(etcd, _ -> {});
         read(objects, change -> {
             if (change.lease() == 0) {
                 rewrites.add(new KeySpace.Write(change.key(), change.revision(), Optional.of(change.value())));

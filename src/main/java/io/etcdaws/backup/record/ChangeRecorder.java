@@ -147,7 +147,7 @@ public final class ChangeRecorder {
 
     /** Returns when the changes must be saved next, if this node records. */
     public Optional<MonotonicTime> nextSave() {
-        return recording.map(it -> nextSave);
+        return recording.map(_ -> nextSave);
     }
 
     /** Saves the changes if that is due. This does not need the member, which may have ended. */
@@ -187,7 +187,7 @@ public final class ChangeRecorder {
         Optional<ChangeSource.Confirmed> position;
         try {
             position = Optional.of(member.confirmed()).filter(it -> it.cluster().equals(cluster));
-        } catch (EtcdException | CancellationException e) {
+        } catch (EtcdException | CancellationException _) {
             // Changes that were taken from the watch must be kept, also by work that is cancelled.
             position = Optional.empty();
         }

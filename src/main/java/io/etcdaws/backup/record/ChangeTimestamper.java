@@ -99,7 +99,7 @@ final class ChangeTimestamper {
 
     /** Marks all earlier reads as unwatched, because a new watch gets those changes late, from etcd's history. */
     synchronized void watchBegins() {
-        reads.replaceAll((revision, read) -> read.unwatched());
+        reads.replaceAll((_, read) -> read.unwatched());
         previous = Optional.empty();
     }
 

@@ -36,7 +36,7 @@ public final class ExtraSnapshotRequester {
 
     /** Returns the newest open request. Its snapshot also fulfills the earlier ones. */
     public Optional<ExtraSnapshotRequest> latest() {
-        return isPending() ? Optional.of(open.get(open.size() - 1)) : Optional.empty();
+        return isPending() ? Optional.of(open.getLast()) : Optional.empty();
     }
 
     public void fulfilled(ExtraSnapshotRequest request) {

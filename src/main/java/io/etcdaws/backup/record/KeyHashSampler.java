@@ -56,7 +56,7 @@ final class KeyHashSampler {
     private static boolean arrives(CompletableFuture<?> hash) {
         try {
             return Threads.endsWithin(hash, WAIT);
-        } catch (CancellationException e) {
+        } catch (CancellationException _) {
             return false;
         }
     }

@@ -84,7 +84,7 @@ final class LeaseTtlRecorder {
             return;
         }
         int key = Arrays.hashCode(change.key().toArrayUnsafe());
-        anchors.computeIfPresent(key, (same, before) -> before == lease ? before : null);
+        anchors.computeIfPresent(key, (_, before) -> before == lease ? before : null);
         if (lease == 0) {
             return;
         }
@@ -147,7 +147,7 @@ final class LeaseTtlRecorder {
     private long presentRevision() {
         try {
             return member.position().revision();
-        } catch (EtcdException e) {
+        } catch (EtcdException _) {
             return Long.MAX_VALUE;
         }
     }

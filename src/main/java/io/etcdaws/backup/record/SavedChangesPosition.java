@@ -86,7 +86,7 @@ final class SavedChangesPosition {
     /** Looks for the files of other nodes. */
     void refresh() throws IOException {
         if (newest.isPresent()) {
-            newest = Optional.of(files.lastAfter(revision(), any -> true).orElse(newest.get()));
+            newest = Optional.of(files.lastAfter(revision(), _ -> true).orElse(newest.get()));
             return;
         }
         readSnapshotRevision();
@@ -96,7 +96,7 @@ final class SavedChangesPosition {
     /** The same if the store has a cheaper way, which may miss files. */
     void refreshRecent() throws IOException {
         if (newest.isPresent() && files.hasRecentNames()) {
-            newest = files.lastRecentAfter(revision(), any -> true).or(() -> newest);
+            newest = files.lastRecentAfter(revision(), _ -> true).or(() -> newest);
         }
     }
 
@@ -174,7 +174,7 @@ final class SavedChangesPosition {
                     overlap.saved(change);
                 }
             });
-        } catch (ChangeFileReader.Unreadable | NoSuchFileException e) {
+        } catch (ChangeFileReader.Unreadable | NoSuchFileException _) {
             overlap = new WatchOverlapCheck();
             requests.addUrgent("the last file of changes cannot be read");
         }

@@ -97,7 +97,7 @@ final class WatchReader implements Closeable {
         EtcdWatch watch = member.watch(cluster, after);
         try {
             // The first answer has no changes. It says whether etcd allows the watch.
-            watch.read(none -> {});
+            watch.read(_ -> {});
         } catch (IOException | RuntimeException e) {
             watch.close();
             throw e;
@@ -148,7 +148,7 @@ final class WatchReader implements Closeable {
     private boolean lockBetweenRevisions() {
         try {
             return lock.tryLock(FOR_A_REVISION.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             throw Threads.cancelled();
         }
     }

@@ -237,7 +237,7 @@ record DataDirectoryPreparer(
             ScratchDirectory.deleteTree(copy);
             if (denied.isPresent()) {
                 Optional<RestoreCandidate> ofUsers =
-                        kept.newest().filter(any -> kept.users().from() == LeasesAndUsers.Origin.NEWEST);
+                        kept.newest().filter(_ -> kept.users().from() == LeasesAndUsers.Origin.NEWEST);
                 throw new CommandFailedException(
                         ExitCode.CONFIGURATION,
                         ProblemText.of(ofUsers.orElse(source.candidate()).description()

@@ -103,7 +103,7 @@ final class DataDirectorySwap {
             if (created) {
                 DurableFiles.delete(directory);
             }
-        } catch (DirectoryNotEmptyException e) {
+        } catch (DirectoryNotEmptyException _) {
             // It has the restored data.
         }
     }
@@ -122,7 +122,7 @@ final class DataDirectorySwap {
                     ? Optional.of(placing.age(Threads.wallClock(), machine.boot()))
                     : Optional.empty());
             return new RestoreDiskState(record, false, ifIntact(prepared, record), present, sincePlaced);
-        } catch (RestoreRecordFile.Damaged e) {
+        } catch (RestoreRecordFile.Damaged _) {
             return new RestoreDiskState(
                     Optional.empty(), true, ifIntact(prepared, Optional.empty()), present, Optional.empty());
         }
@@ -185,7 +185,7 @@ final class DataDirectorySwap {
                 plan.selection().ownLimit(plan.data()),
                 plan.kept()
                         .newest()
-                        .filter(any -> plan.kept().untilStop())
+                        .filter(_ -> plan.kept().untilStop())
                         .map(it -> new RestoreRecord.NewestState(
                                 plan.selection()
                                         .inventory()
@@ -298,7 +298,7 @@ final class DataDirectorySwap {
                     cluster,
                     revisionOf(database, tool),
                     Files.getLastModifiedTime(database).toInstant()));
-        } catch (DamagedSnapshotException e) {
+        } catch (DamagedSnapshotException _) {
             return Optional.empty(); // The plan has skipped it.
         }
     }
@@ -312,7 +312,7 @@ final class DataDirectorySwap {
             return tool.revision(database.toString(), database);
         } catch (DamagedSnapshotException e) {
             throw e;
-        } catch (IOException e) {
+        } catch (IOException _) {
             return ChangeReplayer.revisionOf(database);
         }
     }

@@ -48,7 +48,7 @@ final class HighestRevisionSearch {
         for (ClusterId cluster : backup.recordedClusters()) {
             // Lower revisions change nothing, so this listing is usually empty.
             backup.changesOf(cluster)
-                    .lastAfter(RevisionBumpRules.of(now, highest) - 1, any -> true)
+                    .lastAfter(RevisionBumpRules.of(now, highest) - 1, _ -> true)
                     .ifPresent(file -> note(cluster, file.last()));
             if (!clusters.contains(cluster)) {
                 backup.changesOf(cluster).first().ifPresent(file -> note(cluster, file.last()));
@@ -56,7 +56,7 @@ final class HighestRevisionSearch {
         }
         // A cluster can be lost before its first snapshot.
         Instant lastSaved =
-                newestFirst.isEmpty() ? Instant.EPOCH : newestFirst.get(0).at();
+                newestFirst.isEmpty() ? Instant.EPOCH : newestFirst.getFirst().at();
         new SignOfLifeFiles(backup.group(), Duration.ZERO)
                 .listSince(lastSaved)
                 .forEach(sign -> note(sign.cluster(), sign.revision()));

@@ -99,7 +99,7 @@ final class LeaseTransfer {
 
     private static long[] leasesIn(DatabaseFile file) throws IOException {
         LongStream.Builder ids = LongStream.builder();
-        file.visit(LEASES, (id, stored) -> {
+        file.visit(LEASES, (id, _) -> {
             ids.add(id.getLong(0));
             return true;
         });
@@ -145,7 +145,7 @@ final class LeaseTransfer {
     }
 
     private void addToFilter(DatabaseFile file) throws IOException {
-        file.visit(DatabaseFile.KEYS, (position, stored) -> {
+        file.visit(DatabaseFile.KEYS, (_, stored) -> {
             if (leaseIn(stored) != 0) {
                 filter.set(bitOf(keyIn(stored)));
             }
@@ -180,7 +180,7 @@ final class LeaseTransfer {
                     .orElseThrow();
             List<EtcdKey> positions = new ArrayList<>();
             Optional<Change> then = take(key, ofData, positions::add);
-            Optional<Change> now = from.equals(Optional.of(data)) ? then : take(key, ofOther, position -> {});
+            Optional<Change> now = from.equals(Optional.of(data)) ? then : take(key, ofOther, _ -> {});
             count(then, now);
             boolean follows = hasLease(then) || (hasLease(now) && (then.isEmpty() || !isRepeated));
             if (follows && !isSame(then, now)) {

@@ -72,7 +72,7 @@ record LegacyRestoreRecordReader(Path directory) {
         try {
             return Optional.of(SizeLimitedReader.readText(directory.resolve(name), 64 * SizeLimitedReader.KIB))
                     .filter(text -> text.matches("[^\\p{Cntrl}\\uFFFD]+"));
-        } catch (NoSuchFileException | FileTooLargeException e) {
+        } catch (NoSuchFileException | FileTooLargeException _) {
             return Optional.empty();
         }
     }

@@ -95,7 +95,7 @@ final class NewestStateLoader {
                     .filter(it -> !it.peerUrls().isEmpty())
                     .map(RestoreCandidate.KnownMember::of)
                     .toList();
-        } catch (DamagedSnapshotException e) {
+        } catch (DamagedSnapshotException _) {
             return List.of(); // No member of this group has such a peer URL.
         }
     }

@@ -37,14 +37,14 @@ record NewestStateTransfer(RestoreRequest request, RestoreWorkspace workspace) {
                 DatabaseEditor editor = DatabaseEditor.of(target)) {
             DatabaseFile from = isOwn ? target : other;
             LeasesAndUsers.Leases leases = new LeaseTransfer(
-                            target, Optional.of(from).filter(any -> !request.revokesLeases()), isRepeated)
+                            target, Optional.of(from).filter(_ -> !request.revokesLeases()), isRepeated)
                     .apply(editor, newest.isReplayed(), workspace);
             boolean hasLaterUsers = new NewestStateRules(data.data())
                     .hasLaterUsers(target.usersVersion(), newest.data(), from.usersVersion());
             LeasesAndUsers.Users users = transferUsers(
                     target, hasLaterUsers ? target : from, !isOwn && !hasLaterUsers && !request.oldUsers(), editor);
             editor.commit();
-            return new LeasesAndUsers(Optional.of(newest.data()).filter(any -> !isOwn), false, leases, users);
+            return new LeasesAndUsers(Optional.of(newest.data()).filter(_ -> !isOwn), false, leases, users);
         }
     }
 

@@ -247,7 +247,7 @@ final class NodeDataFinder {
                     candidate.name(),
                     InventoryEntry.Flaw.Kind.UNCHECKED,
                     Problem.of("etcd-aws cannot check " + candidate + ": " + why)));
-        } catch (IOException e) {
+        } catch (IOException _) {
             addUnexamined(database, why);
         }
     }

@@ -93,7 +93,7 @@ record OutsideMemberSearch(RestorePorts ports, DataDirectorySwap data, RestoreIn
         }
         try (DatabaseFile file = new DatabaseFile(data.presentDatabase())) {
             return file.members().stream().map(RestoreCandidate.KnownMember::of).toList();
-        } catch (DamagedSnapshotException e) {
+        } catch (DamagedSnapshotException _) {
             return List.of(); // etcd has started and writes the file, so the next observation has its list.
         } catch (IOException e) {
             throw new CommandFailedException(

@@ -358,7 +358,7 @@ public final class RestoreExecutor implements Closeable {
                 selection.limit(plan.data()),
                 selection
                         .wanted(plan.data())
-                        .filter(any -> !invocation.request().oldUsers())
+                        .filter(_ -> !invocation.request().oldUsers())
                         .map(it -> it.revokingLeases(invocation.request().revokesLeases())),
                 gate.admit(selection, plan.data(), seen));
         interruption.enter(RestoreInterruption.Stage.TAGGING);

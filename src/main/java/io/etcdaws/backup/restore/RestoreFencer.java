@@ -56,7 +56,7 @@ record RestoreFencer(
 
     /** Waits until the restored cluster may start. The old data of this node must already be set aside. */
     void await(RestoreRecord record, RestoreClaim first) throws CommandFailedException, IOException {
-        await(record, first, readOld(record, first), (start, seen) -> true);
+        await(record, first, readOld(record, first), (_, _) -> true);
     }
 
     private void await(

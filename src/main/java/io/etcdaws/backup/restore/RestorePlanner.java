@@ -102,7 +102,7 @@ record RestorePlanner(
                 Threads.wallClock());
         // The plan reports a backup that cannot be listed already, and the search would wait for it again.
         Optional<SnapshotRepository> present =
-                chosen.group().backup().flatMap(any -> ports.stores().snapshotsForSaving(seen));
+                chosen.group().backup().flatMap(_ -> ports.stores().snapshotsForSaving(seen));
         boolean isComplete = chosen.group().choice().inventory().isComplete();
         try {
             if (present.isPresent()) {

@@ -50,9 +50,9 @@ record RestoreRecordFile(Path directory) {
                     .filter(words -> words.length == 2)
                     .forEach(words -> fields.put(words[0], URLDecoder.decode(words[1], StandardCharsets.UTF_8)));
             return Optional.of(parse(name -> Optional.ofNullable(fields.get(name))));
-        } catch (NoSuchFileException e) {
+        } catch (NoSuchFileException _) {
             return Optional.empty();
-        } catch (FileTooLargeException | IllegalArgumentException | DateTimeException e) {
+        } catch (FileTooLargeException | IllegalArgumentException | DateTimeException _) {
             throw new Damaged();
         }
     }

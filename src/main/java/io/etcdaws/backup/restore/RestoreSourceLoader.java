@@ -212,7 +212,7 @@ final class RestoreSourceLoader {
                 sources.put(data.name(), RestoreSource.stored(data, snapshot, backup.files()));
                 inventory = inventory.withRecovered(data);
             });
-        } catch (IOException e) {
+        } catch (IOException _) {
             // The inventory still has this snapshot as hidden.
         }
     }
@@ -323,7 +323,7 @@ final class RestoreSourceLoader {
             return described.isPresent() || places.nodes().isEmpty() || inventory.hasFlaw(data)
                     ? described
                     : places.nodes().get().usersVersion(source);
-        } catch (IOException | CommandFailedException e) {
+        } catch (IOException | CommandFailedException _) {
             return OptionalLong.empty();
         }
     }

@@ -104,7 +104,7 @@ final class RestoreSourceResolver {
                         Optional.of(it.location() + "/"
                                         + GroupBackupLocation.directoryNameOf(
                                                 seen.group().name()))
-                                .filter(any -> it.isWhole())))
+                                .filter(_ -> it.isWhole())))
                 .toList());
         if (loader.backup().isPresent() && !seen.clusters().serves()) {
             loader.backup().get().backup().absentChanges().ifPresent(ports.operator()::warn);

@@ -122,7 +122,7 @@ final class RestoreWorkspace implements Closeable {
         }
         try {
             Files.deleteIfExists(parent);
-        } catch (DirectoryNotEmptyException e) {
+        } catch (DirectoryNotEmptyException _) {
             // A restore is under way.
         }
     }

@@ -120,7 +120,7 @@ public record BackupHistories(Map<ClusterId, Instant> abandoned) {
                 .flatMap(this::latestFirst)
                 .toList();
         return new ClusterTag(
-                latestFirst.get(0),
+                latestFirst.getFirst(),
                 latestFirst.subList(1, latestFirst.size()),
                 tag.forming(),
                 tag.restore(),

@@ -54,7 +54,7 @@ public record BackupOwnershipRules(ScalingGroup.TagKeys keys, Optional<ClusterTa
                 .filter(other -> knows(other.getValue(), cluster))
                 .map(Map.Entry::getKey)
                 .min(String::compareTo)
-                .or(() -> tag.filter(it -> knows(it, cluster)).map(it -> keys.own()));
+                .or(() -> tag.filter(it -> knows(it, cluster)).map(_ -> keys.own()));
     }
 
     private static boolean knows(ClusterTag tag, ClusterId cluster) {

@@ -59,7 +59,7 @@ public record BackupStatus(
         return new BackupStatus(
                 location,
                 newest,
-                condition.map(any -> new Condition(
+                condition.map(_ -> new Condition(
                         Kind.BACKUPS_FAILING,
                         "backups are failing, because the newest snapshot cannot be read: " + why,
                         Fix.of("correct this, then run a drill", EtcdAwsCommand.VERIFY_SNAPSHOT))));

@@ -43,7 +43,7 @@ public record ChangeFileName(long first, long last, Instant at, int rank, boolea
                     parts.group(5).equals("gap"));
             return Optional.of(file)
                     .filter(it -> it.first <= it.last && it.toString().equals(name));
-        } catch (DateTimeParseException | NumberFormatException e) {
+        } catch (DateTimeParseException | NumberFormatException _) {
             return Optional.empty();
         }
     }

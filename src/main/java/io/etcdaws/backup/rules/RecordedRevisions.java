@@ -24,8 +24,8 @@ public final class RecordedRevisions {
             return;
         }
         long from = file.first();
-        while (!runs.isEmpty() && runs.get(runs.size() - 1).last() + 1 >= from) {
-            from = Math.min(from, runs.remove(runs.size() - 1).first());
+        while (!runs.isEmpty() && runs.getLast().last() + 1 >= from) {
+            from = Math.min(from, runs.removeLast().first());
         }
         runs.add(new Run(from, file.last(), file.at()));
     }

@@ -35,7 +35,7 @@ public final class RefutedSnapshotRules {
         private Stream<Instant> rightAt() {
             return Stream.concat(
                     provenance.agreedAt().stream(),
-                    Stream.of(position.takenAt()).filter(any -> isConfirmed()));
+                    Stream.of(position.takenAt()).filter(_ -> isConfirmed()));
         }
     }
 

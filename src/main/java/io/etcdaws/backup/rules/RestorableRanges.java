@@ -89,14 +89,14 @@ public record RestorableRanges(List<Span> spans, boolean endsInGap, List<ChangeF
             Span span = recorded.after(revision)
                     .map(run -> alone.join(new Span(at, run.at(), revision, run.last())))
                     .orElse(alone);
-            boolean continues = !spans.isEmpty() && spans.get(spans.size() - 1).lastRevision() >= revision;
-            spans.add(continues ? spans.remove(spans.size() - 1).join(span) : span);
+            boolean continues = !spans.isEmpty() && spans.getLast().lastRevision() >= revision;
+            spans.add(continues ? spans.removeLast().join(span) : span);
         }
         return spans;
     }
 
     public Optional<Span> last() {
-        return spans.stream().reduce((earlier, later) -> later);
+        return spans.stream().reduce((_, later) -> later);
     }
 
     public Optional<Span> around(long revision) {

@@ -52,7 +52,7 @@ public final class SnapshotRetention {
         return revisions.entrySet().stream()
                 .sorted(Map.Entry.<SnapshotId, Long>comparingByValue()
                         .thenComparing(it -> it.getKey().at()))
-                .collect(Collectors.toMap(it -> it.getKey().cluster(), Map.Entry::getKey, (lower, higher) -> higher))
+                .collect(Collectors.toMap(it -> it.getKey().cluster(), Map.Entry::getKey, (_, higher) -> higher))
                 .values();
     }
 

@@ -54,7 +54,7 @@ public record TimeProof(Instant time, long revision, Optional<Instant> completeU
                 : "revisions " + (revision + 1) + " to " + including + " are";
         return Optional.of(later + " left out, but may have been acknowledged just before "
                         + time.truncatedTo(ChronoUnit.MILLIS))
-                .filter(any -> including > revision);
+                .filter(_ -> including > revision);
     }
 
     /** Returns the advice for a {@link #doubt}, given the command for the revision {@link #including}. */

@@ -105,7 +105,7 @@ public final class BackupPruning {
     public List<Changes> unneededChanges() throws IOException {
         List<Changes> found = new ArrayList<>();
         for (ClusterId cluster : recorded.keySet()) {
-            forUnneeded(cluster, (files, some, done) -> some.forEach(done), found::add, () -> {});
+            forUnneeded(cluster, (_, some, done) -> some.forEach(done), found::add, () -> {});
         }
         return found;
     }
@@ -120,7 +120,7 @@ public final class BackupPruning {
         if (!unneeded.contains(id)) {
             return false;
         }
-        new SnapshotDeleter(snapshots).delete(List.of(id), deleted -> {});
+        new SnapshotDeleter(snapshots).delete(List.of(id), _ -> {});
         return true;
     }
 

@@ -48,7 +48,7 @@ public record BackupUrl(URI url, Function<URI, SnapshotStore> stores) {
             }
         }
         if (groups.size() == 1) {
-            return groups.get(0);
+            return groups.getFirst();
         }
         throw new CommandFailedException(
                 ExitCode.CONFIGURATION,

@@ -146,13 +146,13 @@ public final class ChangeFileDirectory {
     /** The last file of all. The search goes back from a revision in growing steps, so that it lists few of the older files. */
     public Optional<ChangeFileName> lastNear(long revision) throws IOException {
         long after = Math.max(0, revision - 1);
-        Optional<ChangeFileName> last = lastAfter(after, any -> true);
+        Optional<ChangeFileName> last = lastAfter(after, _ -> true);
         if (last.isPresent() || !exist()) {
             return last;
         }
         for (long step = PAGE; last.isEmpty() && after > 0; step = Math.min(step, after / GROWTH + 1) * GROWTH) {
             after = Math.max(0, after - step);
-            last = lastAfter(after, any -> true);
+            last = lastAfter(after, _ -> true);
         }
         return last;
     }

@@ -39,7 +39,7 @@ record DeletionSeriesTracer(
             if (first.isEmpty()) {
                 hasOvershot = true;
                 step /= 2;
-            } else if (first.get().name().equals(sample.get(0).name())) {
+            } else if (first.get().name().equals(sample.getFirst().name())) {
                 position = earlier;
                 step = hasOvershot ? step : 2 * step;
             } else {

@@ -47,7 +47,7 @@ public final class DrillNotes {
             String[] parts = new String(note.readNBytes(SnapshotRepository.LARGEST_DESCRIPTION_BYTES), UTF_8)
                     .split(ENDED_AT, -1);
             return Instant.parse(parts[parts.length - 1].strip());
-        } catch (IOException | DateTimeParseException e) {
+        } catch (IOException | DateTimeParseException _) {
             return snapshots.readable(id).map(Snapshot::takenAt).orElse(id.at());
         }
     }
@@ -65,7 +65,7 @@ public final class DrillNotes {
         try (InputStream reason = store.open(prefix + failed.get() + FAILED)) {
             return Optional.of(failed.get() + ": "
                     + new String(reason.readNBytes(SnapshotRepository.LARGEST_DESCRIPTION_BYTES), UTF_8).strip());
-        } catch (NoSuchFileException e) {
+        } catch (NoSuchFileException _) {
             return Optional.empty(); // another node has just repeated it
         }
     }
@@ -106,7 +106,7 @@ public final class DrillNotes {
         try (InputStream note = store.open(snapshot + FAILED)) {
             return Optional.of(
                     FailedDrill.in(new String(note.readNBytes(SnapshotRepository.LARGEST_DESCRIPTION_BYTES), UTF_8)));
-        } catch (NoSuchFileException e) {
+        } catch (NoSuchFileException _) {
             return Optional.empty();
         } catch (IOException e) {
             throw new IOException(
@@ -120,7 +120,7 @@ public final class DrillNotes {
     public boolean mayBeRefuted(SnapshotId id) {
         try {
             return failureOf(id).filter(FailedDrill::refutes).isPresent();
-        } catch (IOException e) {
+        } catch (IOException _) {
             return true;
         }
     }
@@ -145,7 +145,7 @@ public final class DrillNotes {
     private void deleteNote(String name) {
         try {
             store.delete(name);
-        } catch (IOException e) {
+        } catch (IOException _) {
             // prune reports a store that refuses to delete.
         }
     }

@@ -44,7 +44,7 @@ public final class ForeignClusterFilter {
     private Optional<String> storedKeyOf(ClusterId cluster) {
         try {
             return all.clusterTagOf(cluster);
-        } catch (IOException e) {
+        } catch (IOException _) {
             return Optional
                     .empty(); // The catalog reports the failure, or corrects the key. Restoring and pruning read it
             // first.
@@ -54,7 +54,7 @@ public final class ForeignClusterFilter {
     /** Learns from descriptions, the newest first, what an earlier read has failed to find out. */
     void correctBy(List<Snapshot> readable) {
         readable.stream()
-                .collect(Collectors.toMap(it -> it.id().cluster(), it -> it, (newer, older) -> newer))
+                .collect(Collectors.toMap(it -> it.id().cluster(), it -> it, (newer, _) -> newer))
                 .forEach((cluster, newest) -> owner.keyOf(cluster)
                         .or(newest.provenance()::clusterTag)
                         .ifPresent(key -> keys.put(cluster, key)));

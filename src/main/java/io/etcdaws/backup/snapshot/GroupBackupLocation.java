@@ -82,7 +82,7 @@ public record GroupBackupLocation(SnapshotStore store, String name, Optional<For
         Optional<S3Versions> versions = store.versions();
         try {
             return versions.isPresent() && new LostFileFinder(this, versions.get()).sharesWithClusterOf(key);
-        } catch (S3Versions.Unavailable e) {
+        } catch (S3Versions.Unavailable _) {
             return false;
         } catch (IOException e) {
             throw new IOException(

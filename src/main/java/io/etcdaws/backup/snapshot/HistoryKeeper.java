@@ -104,7 +104,7 @@ public record HistoryKeeper(
     private long highestRevision(ClusterId history, List<SnapshotId> ids, long ofCluster) throws IOException {
         AtomicLong highest = new AtomicLong(snapshots
                 .changesOf(history)
-                .lastAfter(ofCluster, any -> true)
+                .lastAfter(ofCluster, _ -> true)
                 .map(ChangeFileName::last)
                 .orElse(0L));
         snapshots.visitReadable(ids, it -> highest.accumulateAndGet(it.isSuspect() ? 0 : it.revision(), Math::max));
@@ -150,7 +150,7 @@ public record HistoryKeeper(
     private static <T> Optional<T> answer(Supplier<T> request) {
         try {
             return Optional.of(request.get());
-        } catch (EtcdException e) {
+        } catch (EtcdException _) {
             return Optional.empty(); // A member that does not answer proves nothing.
         }
     }

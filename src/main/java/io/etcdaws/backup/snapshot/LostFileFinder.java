@@ -102,7 +102,7 @@ final class LostFileFinder {
 
     /** Empty if files were only pruned, or uploaded again unchanged. The changes after the newest snapshot are never pruned. */
     Optional<LostBackupFiles> find() throws IOException {
-        Optional<Snapshot> newest = newest(any -> true);
+        Optional<Snapshot> newest = newest(_ -> true);
         ChangeFileVersions.Fate changes =
                 newest.isPresent() ? changesAfter(newest.get()).writtenBefore(NOW) : ChangeFileVersions.Fate.NO_FILES;
         List<State> beforeLosses = new ArrayList<>();
@@ -221,7 +221,7 @@ final class LostFileFinder {
     private static Optional<Snapshot> parse(SnapshotId id, String description) {
         try {
             return Optional.of(Snapshot.parse(id, description));
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             return Optional.empty();
         }
     }

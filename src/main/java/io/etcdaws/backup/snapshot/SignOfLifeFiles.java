@@ -113,7 +113,7 @@ public final class SignOfLifeFiles {
                             ClusterId.parseHex(parts.group(2)),
                             Long.parseLong(parts.group(3))))
                     : Optional.empty();
-        } catch (DateTimeParseException e) {
+        } catch (DateTimeParseException _) {
             return Optional.empty();
         }
     }

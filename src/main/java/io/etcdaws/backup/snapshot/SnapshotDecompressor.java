@@ -115,7 +115,7 @@ final class SnapshotDecompressor {
         try {
             return BboltMetaReader.begins(
                     new LzwDecompressor(new ByteArrayInputStream(head)).readNBytes(BboltMetaReader.META_BYTES));
-        } catch (IOException e) {
+        } catch (IOException _) {
             return false;
         }
     }

@@ -46,7 +46,7 @@ record SnapshotDeleter(SnapshotRepository snapshots, SnapshotStore store, String
      */
     void delete(List<SnapshotId> unneeded, Consumer<SnapshotId> deleted) throws IOException {
         Optional<IOException> failure = Optional.empty();
-        List<String> names = unneeded.isEmpty() ? List.of() : store.list(prefix, (name, why) -> {});
+        List<String> names = unneeded.isEmpty() ? List.of() : store.list(prefix, (_, _) -> {});
         Set<SnapshotId> marked = snapshots.marks().in(names);
         Set<SnapshotId> refuted = snapshots
                 .ids(names, DrillNotes.FAILED::equals)

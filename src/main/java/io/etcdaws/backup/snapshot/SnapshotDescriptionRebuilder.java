@@ -32,7 +32,7 @@ public final class SnapshotDescriptionRebuilder {
                         database.clusterVersion(),
                         database.members().stream()
                                 .map(it -> new Snapshot.SnapshotMember(
-                                        it.name(), it.peerUrls().get(0).text()))
+                                        it.name(), it.peerUrls().getFirst().text()))
                                 .toList());
                 return snapshots.withFailedDrill(
                         new SuspectSnapshotMarkers(group.store(), group.directory()).has(id)

@@ -32,7 +32,7 @@ record SnapshotFileVersions(GroupBackupLocation group, S3Versions versions, Clus
         if (oldest.size() < ENOUGH) {
             return versions.originals(oldest);
         }
-        long beginning = idOf(group, oldest.get(0)).orElseThrow().at().getEpochSecond();
+        long beginning = idOf(group, oldest.getFirst()).orElseThrow().at().getEpochSecond();
         List<S3ObjectVersion> found = new ArrayList<>();
         long position = Threads.wallClock().getEpochSecond();
         String until = END;

@@ -150,7 +150,7 @@ public final class SnapshotRepository {
     public Optional<ClusterId> latestCluster() throws IOException {
         List<String> names = store.list(prefix);
         Optional<ClusterId> saved =
-                ids(names, any -> true).map(SnapshotId::cluster).findFirst().map(historiesIn(names)::clusterOf);
+                ids(names, _ -> true).map(SnapshotId::cluster).findFirst().map(historiesIn(names)::clusterOf);
         return saved.isPresent() ? saved : recordedClusters().stream().findFirst();
     }
 
@@ -196,7 +196,7 @@ public final class SnapshotRepository {
         OrderedParallelFetch.forEach(
                 store.fetchBudget(), ids, id -> describe(id, marked.contains(id), failed.contains(id)), (id, found) -> {
                     found.snapshot()
-                            .map(it -> readable.isEmpty() ? it : it.sharingWith(readable.get(readable.size() - 1)))
+                            .map(it -> readable.isEmpty() ? it : it.sharingWith(readable.getLast()))
                             .ifPresent(readable::add);
                     found.failure().ifPresent(it -> unreadable.add(new SnapshotCatalog.Unreadable(id, it)));
                     progress.advance(1);
@@ -228,7 +228,7 @@ public final class SnapshotRepository {
     }
 
     public void visitReadable(List<SnapshotId> ids, Consumer<Snapshot> visitor) throws IOException {
-        OrderedParallelFetch.forEach(store.fetchBudget(), ids, this::readable, (id, found) -> found.ifPresent(visitor));
+        OrderedParallelFetch.forEach(store.fetchBudget(), ids, this::readable, (_, found) -> found.ifPresent(visitor));
     }
 
     /** Returns a cluster's newest description that is not damaged. Fails if the store does not answer. */
@@ -271,7 +271,7 @@ public final class SnapshotRepository {
      * clusters that are left out.
      */
     public Set<SnapshotId> dataFiles() throws IOException {
-        return ids(store.list(prefix, (name, failure) -> {}), DATA::equals).collect(Collectors.toSet());
+        return ids(store.list(prefix, (_, _) -> {}), DATA::equals).collect(Collectors.toSet());
     }
 
     /** Returns whether the store hands out the data file of a snapshot. */
@@ -279,7 +279,7 @@ public final class SnapshotRepository {
         try {
             store.tryToRead(prefix + id + DATA);
             return true;
-        } catch (IOException e) {
+        } catch (IOException _) {
             return false;
         }
     }
@@ -361,7 +361,7 @@ public final class SnapshotRepository {
     public Optional<Snapshot> readable(SnapshotId id) {
         try {
             return find(id);
-        } catch (IOException e) {
+        } catch (IOException _) {
             return Optional.empty(); // The pruning reports unreadable descriptions.
         }
     }
@@ -394,14 +394,14 @@ public final class SnapshotRepository {
         try (InputStream file = store.open(name + DESCRIPTION)) {
             return Optional.of(Snapshot.parse(
                     id, new String(SizeLimitedReader.readBytes(file, name, LARGEST_DESCRIPTION_BYTES), UTF_8)));
-        } catch (NoSuchFileException e) {
+        } catch (NoSuchFileException _) {
             for (String other : store.list(name + ".")) {
                 if (isUnknown(other.substring(name.length()))) {
                     throw unknownFormat(other, "its ending is unknown");
                 }
             }
             return Optional.empty();
-        } catch (FileTooLargeException e) {
+        } catch (FileTooLargeException _) {
             throw unknownFormat(
                     name + DESCRIPTION,
                     "it is larger than the limit of " + SizeLimitedReader.describe(LARGEST_DESCRIPTION_BYTES));
@@ -440,7 +440,7 @@ public final class SnapshotRepository {
     }
 
     public SnapshotWriter writer() {
-        return new SnapshotWriter(this, SnapshotStreamSpooler.Limits.USUAL, false, any -> SnapshotProvenance.UNKNOWN);
+        return new SnapshotWriter(this, SnapshotStreamSpooler.Limits.USUAL, false, _ -> SnapshotProvenance.UNKNOWN);
     }
 
     SuspectSnapshotMarkers marks() {

@@ -157,7 +157,8 @@ public final class SnapshotWriter {
             }
         }
         List<SnapshotMember> members = member.members().stream()
-                .map(it -> new SnapshotMember(it.name(), it.peerUrls().get(0).text()))
+                .map(it ->
+                        new SnapshotMember(it.name(), it.peerUrls().getFirst().text()))
                 .toList();
         // The store's time was read earlier, and long ago if an upload has hung since.
         Instant takenAt = now.plusSeconds(Duration.between(now, begun).toSeconds());
@@ -189,7 +190,7 @@ public final class SnapshotWriter {
     private ClusterId historyOf(ClusterId cluster) {
         try {
             return snapshots.historiesOf(cluster).presentOf(cluster);
-        } catch (IOException e) {
+        } catch (IOException _) {
             return cluster;
         }
     }
@@ -207,7 +208,7 @@ public final class SnapshotWriter {
             List<String> files = store.list(prefix + id + ".");
             return files.contains(prefix + id + SnapshotRepository.DESCRIPTION)
                     && !files.contains(prefix + id + SnapshotRepository.DATA);
-        } catch (IOException e) {
+        } catch (IOException _) {
             // A store that cannot list still gets the snapshot.
             return false;
         }
@@ -222,7 +223,7 @@ public final class SnapshotWriter {
         if (described.isPresent()) {
             try (InputStream data = snapshots.open(described.get())) {
                 data.transferTo(OutputStream.nullOutputStream());
-            } catch (DamagedSnapshotException e) {
+            } catch (DamagedSnapshotException _) {
                 store.delete(prefix + id + SnapshotRepository.DATA);
             }
         }

@@ -32,7 +32,7 @@ final class StoredSnapshotStream extends BulkInputStream {
         InputStream packed;
         try {
             packed = store.open(file);
-        } catch (NoSuchFileException e) {
+        } catch (NoSuchFileException _) {
             throw new DamagedSnapshotException("snapshot " + snapshot.id(), name + " is missing");
         }
         try {

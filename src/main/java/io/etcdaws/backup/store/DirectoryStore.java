@@ -64,7 +64,7 @@ public final class DirectoryStore implements SnapshotStore {
 
     @Override
     public List<String> list(String prefix) throws IOException {
-        return list(prefix, (name, failure) -> {
+        return list(prefix, (_, failure) -> {
             throw failure;
         });
     }
@@ -130,7 +130,7 @@ public final class DirectoryStore implements SnapshotStore {
                     first.pollLast();
                 }
             }
-        } catch (NoSuchFileException e) {
+        } catch (NoSuchFileException _) {
             // Nothing was written there yet.
         } catch (FileSystemException e) {
             throw explain("read", e);
@@ -179,7 +179,7 @@ public final class DirectoryStore implements SnapshotStore {
                 }
             }
             return names;
-        } catch (NoSuchFileException | NotDirectoryException e) {
+        } catch (NoSuchFileException | NotDirectoryException _) {
             return List.of();
         } catch (FileSystemException e) {
             throw explain("read", e);
@@ -197,7 +197,7 @@ public final class DirectoryStore implements SnapshotStore {
     private Optional<BasicFileAttributes> attributesOf(Path file) throws IOException {
         try {
             return Optional.of(Files.readAttributes(file, BasicFileAttributes.class));
-        } catch (NoSuchFileException e) {
+        } catch (NoSuchFileException _) {
             return Optional.empty();
         } catch (FileSystemException e) {
             if (Files.isRegularFile(file.resolveSibling(""))) {
@@ -271,7 +271,7 @@ public final class DirectoryStore implements SnapshotStore {
                 try {
                     DurableFiles.link(target, unfinished);
                     return true;
-                } catch (FileAlreadyExistsException e) {
+                } catch (FileAlreadyExistsException _) {
                     return false;
                 } catch (FileSystemException e) {
                     if (WITHOUT_LINKS.contains(FileErrors.reason(e))) {

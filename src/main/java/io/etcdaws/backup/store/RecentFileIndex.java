@@ -63,7 +63,7 @@ record RecentFileIndex(Path note, Path directory) {
             return SizeLimitedReader.readText(note, SizeLimitedReader.MIB)
                     .lines()
                     .toList();
-        } catch (IOException e) {
+        } catch (IOException _) {
             return List.of();
         }
     }

@@ -159,7 +159,7 @@ final class S3BucketClient implements AutoCloseable {
     private synchronized S3AsyncClient clientOfCopies(String in) {
         return clientsOfCopies.computeIfAbsent(
                 in,
-                any -> builder(in, AwsRetryStrategy.doNotRetry())
+                _ -> builder(in, AwsRetryStrategy.doNotRetry())
                         .httpClient(httpOfCopies.get())
                         .build());
     }

@@ -76,8 +76,7 @@ final class S3Download extends BulkInputStream {
                                 AsyncResponseTransformer.<GetObjectResponse>toPublisher())
                         .thenCompose(answer -> {
                             List<ByteBuffer> pieces = new ArrayList<>();
-                            return answer.subscribe(pieces::add)
-                                    .thenApply(done -> new Range(answer.response(), pieces));
+                            return answer.subscribe(pieces::add).thenApply(_ -> new Range(answer.response(), pieces));
                         }));
     }
 

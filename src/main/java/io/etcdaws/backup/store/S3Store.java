@@ -71,7 +71,7 @@ public final class S3Store implements SnapshotStore {
                     .contents()
                     .limit(MOST_FILES + 1)
                     .subscribe(it -> names.add(listed(it).substring(prefix.length())))
-                    .thenApply(done -> names);
+                    .thenApply(_ -> names);
         }));
     }
 
@@ -103,7 +103,7 @@ public final class S3Store implements SnapshotStore {
                     .contents()
                     .limit(most)
                     .subscribe(it -> names.add(listed(it).substring(start.length())))
-                    .thenApply(done -> names);
+                    .thenApply(_ -> names);
         });
     }
 
@@ -118,7 +118,7 @@ public final class S3Store implements SnapshotStore {
                     .limit(MOST_FILES + 1)
                     .subscribe(it -> names.add(
                             it.prefix().substring(start.length(), it.prefix().length() - 1)))
-                    .thenApply(done -> names);
+                    .thenApply(_ -> names);
         }));
     }
 

@@ -166,7 +166,7 @@ final class S3Upload extends SnapshotStore.Upload {
     private boolean isOwnAlthough(IOException gone) throws UploadLost {
         try {
             return isOwn();
-        } catch (IOException noObject) {
+        } catch (IOException _) {
             throw new UploadLost(gone);
         }
     }
@@ -253,7 +253,7 @@ final class S3Upload extends SnapshotStore.Upload {
             Threads.await(aborted);
         } catch (CancellationException e) {
             aborted.orTimeout(TIME_TO_ABORT.toMillis(), TimeUnit.MILLISECONDS)
-                    .exceptionally(failure -> null)
+                    .exceptionally(_ -> null)
                     .join();
             throw e;
         } catch (CompletionException e) {

@@ -120,7 +120,7 @@ public final class S3Versions {
     public void visitOriginals(String start, String after, Predicate<S3ObjectVersion> visitor) throws IOException {
         List<S3ObjectVersion> batch = new ArrayList<>();
         visitPages(request(start, after), version -> {
-            if (batch.size() >= BATCH && !batch.get(batch.size() - 1).name().equals(version.name())) {
+            if (batch.size() >= BATCH && !batch.getLast().name().equals(version.name())) {
                 boolean wantsMore = originals(batch).stream().allMatch(visitor);
                 batch.clear();
                 if (!wantsMore) {
@@ -175,8 +175,8 @@ public final class S3Versions {
     /** Applies {@link S3ObjectVersion#originals} to what {@link #visit} has passed on. */
     public List<S3ObjectVersion> originals(List<S3ObjectVersion> listed) throws IOException {
         Map<String, List<S3ObjectVersion>> byName = new LinkedHashMap<>();
-        listed.forEach(it ->
-                byName.computeIfAbsent(it.name(), name -> new ArrayList<>()).add(0, it));
+        listed.forEach(
+                it -> byName.computeIfAbsent(it.name(), _ -> new ArrayList<>()).add(0, it));
         Map<S3ObjectVersion, String> heads = hashHeads(byName.values().stream()
                 .flatMap(same -> same.stream()
                         .filter(it -> it.size() > 0
@@ -210,7 +210,7 @@ public final class S3Versions {
                         .thenCompose(answer -> {
                             MessageDigest digest = SnapshotStore.sha256Digest();
                             return answer.subscribe(digest::update)
-                                    .thenApply(end -> HexFormat.of().formatHex(digest.digest()));
+                                    .thenApply(_ -> HexFormat.of().formatHex(digest.digest()));
                         }));
     }
 

@@ -108,7 +108,7 @@ public final class CurrentClusterBackup {
                 .map(SnapshotId::cluster)
                 .filter(it -> !it.equals(history))
                 .findFirst()
-                .filter(any -> ids.stream()
+                .filter(_ -> ids.stream()
                         .filter(id -> id.cluster().equals(history) && !id.at().isAfter(time))
                         .flatMap(id -> all.files().readable(id).stream())
                         .allMatch(it -> it.takenAt().isAfter(time)));
@@ -121,8 +121,8 @@ public final class CurrentClusterBackup {
         String begins = own.isEmpty()
                 ? all + " has no snapshot of cluster " + history
                 : "the oldest snapshot of cluster " + history + " has revision "
-                        + own.get(own.size() - 1).revision() + " at least, of "
-                        + own.get(own.size() - 1).takenAt();
+                        + own.getLast().revision() + " at least, of "
+                        + own.getLast().takenAt();
         Optional<ClusterId> earlier = all.files().list().stream()
                 .map(SnapshotId::cluster)
                 .filter(it -> !it.equals(history))

@@ -100,7 +100,7 @@ public final class KeyDifference {
         }
         if (counts.merge(action.get(), 1L, Long::sum) <= MOST_LISTED) {
             Listed entry = new Listed(then.key(), shown(now.map(KeyChange::value)), shown(valueOf(then)));
-            listed.computeIfAbsent(action.get(), any -> new ArrayList<>()).add(entry);
+            listed.computeIfAbsent(action.get(), _ -> new ArrayList<>()).add(entry);
         }
         if (action.get().writes()) {
             writes.append(then.toBytes());

@@ -96,7 +96,7 @@ public final class KeyHistory {
         summarizer.flush();
         if (!foundAny && asPrefix.isPresent() && (foundLongerKey || (etcd.isPresent() && hasLongerKey(etcd.get())))) {
             note("other keys begin like this one. For their changes, use --prefix "
-                    + selection.ranges().get(0).first().quoted());
+                    + selection.ranges().getFirst().first().quoted());
         } else if (!foundAny && etcd.isPresent() && !hasAnyKey(etcd.get())) {
             note("etcd has no such key now. Check the spelling");
         }
@@ -127,8 +127,8 @@ public final class KeyHistory {
     }
 
     private boolean hasLongerKey(KeySpace etcd) throws IOException {
-        EtcdKey afterOwn = selection.ranges().get(0).end();
-        EtcdKey end = asPrefix.orElseThrow().ranges().get(0).end();
+        EtcdKey afterOwn = selection.ranges().getFirst().end();
+        EtcdKey end = asPrefix.orElseThrow().ranges().getFirst().end();
         return etcd.hasAny(ByteString.fromArray(afterOwn.toBytes()), ByteString.fromArray(end.toBytes()));
     }
 

@@ -122,10 +122,10 @@ public record KeysAtRevision(LastKeyStateCollector keys, String source) {
             RevisionAtTimeFinder.awaitRecorded(from.changes(), revision, progress);
             List<ChangeFileName> suspect = from.changes().suspectBetween(after, revision);
             if (!suspect.isEmpty()) {
-                throw new Unusable(SnapshotProvenance.describeSuspect(suspect.get(0)));
+                throw new Unusable(SnapshotProvenance.describeSuspect(suspect.getFirst()));
             }
             RecordedChangeReader.End end = new RecordedChangeReader(from, scratch, OptionalLong.empty())
-                    .read(after, revision, (change, at) -> keys.add(change));
+                    .read(after, revision, (change, _) -> keys.add(change));
             if (end.revision() < revision) {
                 throw new Unusable(end.obstacle().orElse("no later change is recorded")
                         + " (the last revision that it has before is " + end.revision() + ")");

@@ -103,10 +103,10 @@ public final class UndoWriter {
     private void send(List<KeySpace.Write> writes) throws IOException {
         try {
             count(writes, etcd.write(writes));
-        } catch (KeySpace.TooLarge e) {
+        } catch (KeySpace.TooLarge _) {
             // This etcd has lower limits.
             if (writes.size() == 1) {
-                tooLarge.add(writes.get(0));
+                tooLarge.add(writes.getFirst());
             } else {
                 send(writes.subList(0, writes.size() / 2));
                 send(writes.subList(writes.size() / 2, writes.size()));

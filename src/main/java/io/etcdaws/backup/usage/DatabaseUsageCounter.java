@@ -62,7 +62,7 @@ final class DatabaseUsageCounter {
     static DatabaseContents of(DatabaseFile file, Optional<KeySet> selection, UndoScratchSpace scratch)
             throws IOException {
         DiskSort<Revision> revisions = new DiskSort<>(Revision::read, scratch);
-        long inUse = file.bytesInUse("key", (position, stored) -> {
+        long inUse = file.bytesInUse("key", (_, stored) -> {
             revisions.add(Revision.of(ProtobufReader.of(stored)));
             return true;
         });
@@ -92,8 +92,7 @@ final class DatabaseUsageCounter {
     private static boolean isFull(DatabaseFile file) throws IOException {
         List<Long> alarms = new ArrayList<>();
         file.visit(
-                "alarm",
-                (alarm, none) -> alarms.add(ProtobufReader.numberIn(alarm, EtcdFieldNumbers.ALARM_MEMBER_ALARM)));
+                "alarm", (alarm, _) -> alarms.add(ProtobufReader.numberIn(alarm, EtcdFieldNumbers.ALARM_MEMBER_ALARM)));
         return alarms.contains(NO_SPACE);
     }
 }

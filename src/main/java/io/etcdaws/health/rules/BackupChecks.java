@@ -41,7 +41,7 @@ record BackupChecks(HealthCheckInput input, Stored stored, FindingCollector foun
             stored.bucket()
                     .ifPresent(it ->
                             found.on(HealthCheckName.BUCKET).add(it.kind(), it.problem(), Condition.Rank.WARNING));
-            bucket().ifPresent(any ->
+            bucket().ifPresent(_ ->
                     found.pass(HealthCheckName.BUCKET, "it keeps deleted and overwritten files as versions"));
         } else if (!input.leavesBackupToMembers()) {
             Stream.of(HealthCheckName.SNAPSHOTS, HealthCheckName.CHANGES, HealthCheckName.RESTORE_DRILL)

@@ -132,7 +132,7 @@ public record NodeChecks(
             Fix fix = Fix.on(
                     from.id(),
                     "see why in etcd's log. The peer URL of that member is "
-                            + member.peerUrls().get(0),
+                            + member.peerUrls().getFirst(),
                     ExternalCommand.LOG_OF_ETCD);
             about(member).add(Kind.NO_CONNECTION, from.id() + " has no connection to " + member, fix);
         }
@@ -141,7 +141,7 @@ public record NodeChecks(
                     .add(
                             Kind.INBOUND_BLOCKED,
                             "this node reaches the other members, but none of them can connect to "
-                                    + member.peerUrls().get(0),
+                                    + member.peerUrls().getFirst(),
                             Fix.of(
                                     "let them connect to etcd's ports on this node. Check the firewall of its AMI, and its security group"));
         }

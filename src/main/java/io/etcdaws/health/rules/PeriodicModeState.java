@@ -51,7 +51,7 @@ public record PeriodicModeState(
 
     void check(FindingCollector found) {
         fault.ifPresent(it -> found.add(runs ? Kind.ROUND_FAILED : Kind.PERIODIC_MODE_DOWN, it));
-        open.ifPresent(any -> found.pass(HealthCheckName.JOBS, "none has failed or stalled"));
+        open.ifPresent(_ -> found.pass(HealthCheckName.JOBS, "none has failed or stalled"));
     }
 
     /** Passes a check that each round makes, too. A command is a new process, so it may pass where periodic mode fails. */

@@ -27,7 +27,7 @@ public final class SameDataCheck {
         return seen.clusters()
                 .view()
                 .filter(ComparisonSchedule::hasPair)
-                .filter(any ->
+                .filter(_ ->
                         seen.etcdVersions().stream().map(EtcdVersion::parse).anyMatch(it -> it.atLeast(3, 0)));
     }
 
@@ -74,7 +74,7 @@ public final class SameDataCheck {
                             Fix.of("compare the members. Run on a member", EtcdAwsCommand.DOCTOR)
                                     .at(Fix.Machine.ONE)));
             comparison
-                    .filter(any ->
+                    .filter(_ ->
                             input.doctor().isPresent() || (agreeing.isEmpty() && mayHoldChangeBack(view.get(), input)))
                     .ifPresent(it -> requireAll(it, view.get(), input, found));
         }
@@ -89,7 +89,7 @@ public final class SameDataCheck {
             found.pass(
                     HealthCheckName.SAME_DATA,
                     agreeing.size() + " of " + view.voters().size() + " voters were compared, and agree at "
-                            + comparison.readings().get(0).point());
+                            + comparison.readings().getFirst().point());
         } else {
             found.on(input.doctor().isPresent() ? HealthCheckName.SAME_DATA : HealthCheckName.NODES)
                     .add(

@@ -128,11 +128,11 @@ public record UnfinishedChangeChecks(ClusterView view, Observation seen, NodeChe
 
     private void checkRootVolume(Member voter) {
         seen.instanceOf(voter)
-                .filter(any -> RootVolumeReplacementRules.wouldCostQuorum(voter, view)
+                .filter(_ -> RootVolumeReplacementRules.wouldCostQuorum(voter, view)
                         && seen.expectedWithout(view.voters()).isEmpty())
                 .flatMap(Instance::lifecycle)
                 .filter(it -> it.replacesRootVolume() && it.waitsAt(LifecycleTransition.TERMINATING))
-                .ifPresent(any -> nodes.about(voter)
+                .ifPresent(_ -> nodes.about(voter)
                         .add(
                                 Kind.ROOT_VOLUME_HELD,
                                 seen.nameOf(voter)

@@ -109,7 +109,7 @@ public final class ManagementServer {
                 .withSettings(settings(system))
                 // Pekko logs each malformed request, so anybody who reaches the port could fill the log.
                 .logTo(NoLogging.getInstance())
-                .bindFlow(Flow.fromMaterializer((materializer, attributes) -> server.connection()))
+                .bindFlow(Flow.fromMaterializer((_, _) -> server.connection()))
                 .handle((bound, failure) -> {
                     if (failure != null) {
                         throw new IllegalStateException(server.cannotListen(address, failure), failure);
@@ -166,7 +166,7 @@ public final class ManagementServer {
     }
 
     public CompletionStage<Void> stop() {
-        return binding.thenCompose(bound -> bound.terminate(TIME_TO_STOP)).thenAccept(terminated -> {});
+        return binding.thenCompose(bound -> bound.terminate(TIME_TO_STOP)).thenAccept(_ -> {});
     }
 
     private CompletionStage<HttpResponse> handle(HttpRequest request) {

@@ -68,7 +68,7 @@ public final class NodeStatusTracker implements RoundListener {
     private Optional<BackupStatus> backups = Optional.empty();
     private Optional<RecordingHealth> recording = Optional.empty();
     private OptionalLong quota = OptionalLong.empty();
-    private Function<HostAddress, Optional<Instant>> expiry = address -> Optional.empty();
+    private Function<HostAddress, Optional<Instant>> expiry = _ -> Optional.empty();
     private Optional<String> problem = Optional.empty();
     private Optional<PageChecks> pageChecks = Optional.empty();
     private Optional<DecisionPolicy> policy = Optional.empty();
@@ -201,7 +201,7 @@ public final class NodeStatusTracker implements RoundListener {
 
     /** Finds nothing without quorum, because the advice for a node then depends on the advice for the cluster, which the decision gives. */
     private void checkNodesOfLastRound(FindingCollector found) {
-        Optional<Decision> decision = last.flatMap(RoundResult::decision).filter(any -> role == Role.MEMBER);
+        Optional<Decision> decision = last.flatMap(RoundResult::decision).filter(_ -> role == Role.MEMBER);
         last.flatMap(RoundResult::observation)
                 .filter(seen -> seen.clusters().serves())
                 .ifPresent(seen ->
@@ -270,7 +270,7 @@ public final class NodeStatusTracker implements RoundListener {
     private String subjectOf(Condition condition) {
         FindingCollector found = FindingCollector.in(observed.flatMap(RoundResult::observation));
         found.report(condition);
-        return found.all().get(0).subject();
+        return found.all().getFirst().subject();
     }
 
     private JsonObject condition(Condition condition) {

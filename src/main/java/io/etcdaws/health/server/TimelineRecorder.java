@@ -64,7 +64,7 @@ final class TimelineRecorder {
     }
 
     private void observed(Observation seen, Instant now) {
-        List<InstanceCard> shown = InstanceCardBuilder.of(seen, OptionalLong.empty(), address -> Optional.empty());
+        List<InstanceCard> shown = InstanceCardBuilder.of(seen, OptionalLong.empty(), _ -> Optional.empty());
         followCards(shown, now);
         ClusterVerdict current = ClusterVerdict.of(seen);
         if (!verdict.equals(current)) {

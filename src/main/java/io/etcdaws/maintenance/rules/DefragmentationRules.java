@@ -77,9 +77,7 @@ public final class DefragmentationRules {
                                 .map(view::databaseOf)
                                 .allMatch(database -> database.size() > 0 && !isShort(database.size(), quota)));
         // This takes no member out of service, so it needs nothing else.
-        return allHaveSpace
-                ? new EndAlarm()
-                : next(seen, (member, database) -> isDue(database, quota, full.isPresent()));
+        return allHaveSpace ? new EndAlarm() : next(seen, (_, database) -> isDue(database, quota, full.isPresent()));
     }
 
     /**
@@ -88,12 +86,12 @@ public final class DefragmentationRules {
      */
     public static MaintenanceStep nextAtCheck(Observation seen, OptionalLong quota) {
         MaintenanceStep next = next(seen, quota);
-        return next instanceof Nothing && isFull(seen) ? next(seen, (member, database) -> true) : next;
+        return next instanceof Nothing && isFull(seen) ? next(seen, (_, _) -> true) : next;
     }
 
     /** The next step of the command {@code defrag}, which takes each voter once, and then ends the alarm if there is space. */
     public static MaintenanceStep nextOnRequest(Observation seen, OptionalLong quota, Set<MemberId> done) {
-        MaintenanceStep next = next(seen, (member, database) -> !done.contains(member.id()));
+        MaintenanceStep next = next(seen, (member, _) -> !done.contains(member.id()));
         return next instanceof Nothing && next(seen, quota) instanceof EndAlarm end ? end : next;
     }
 
@@ -138,7 +136,7 @@ public final class DefragmentationRules {
             return new Wait(obstacle.get());
         }
         return view.leads(next.get()) && inOrder.size() > 1
-                ? new TransferLeadership(next.get(), inOrder.get(0))
+                ? new TransferLeadership(next.get(), inOrder.getFirst())
                 : new Defragment(next.get(), databaseOf(next.get()));
     }
 

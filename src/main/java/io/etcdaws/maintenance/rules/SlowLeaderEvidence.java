@@ -82,9 +82,9 @@ public record SlowLeaderEvidence(
     }
 
     private Optional<WalFsyncStatistics> writesOf(Member member) {
-        Optional<WalFsyncStatistics> first = Optional.ofNullable(others.get(0).get(member.id()));
-        return Optional.ofNullable(others.get(others.size() - 1).get(member.id()))
-                .flatMap(now -> first.flatMap(now::since));
+        Optional<WalFsyncStatistics> first =
+                Optional.ofNullable(others.getFirst().get(member.id()));
+        return Optional.ofNullable(others.getLast().get(member.id())).flatMap(now -> first.flatMap(now::since));
     }
 
     private Move moveTo(Member to, WalFsyncStatistics writes, ClusterView view) {

@@ -75,7 +75,7 @@ public abstract class ChangeAttempt {
     }
 
     final <T> CompletionStage<T> after(Duration pause, Supplier<CompletionStage<T>> step) {
-        return context.pause().apply(pause).thenCompose(passed -> step.get());
+        return context.pause().apply(pause).thenCompose(_ -> step.get());
     }
 
     /** Probes several peers at once, each with its own deadline. */
@@ -83,7 +83,7 @@ public abstract class ChangeAttempt {
         List<CompletableFuture<PeerState>> asked = new ArrayList<>();
         peers.forEach((peer, deadline) -> asked.add(client.probe(peer, deadline).toCompletableFuture()));
         return CompletableFuture.allOf(asked.toArray(CompletableFuture<?>[]::new))
-                .thenApply(done -> asked.stream().map(CompletableFuture::join).toList());
+                .thenApply(_ -> asked.stream().map(CompletableFuture::join).toList());
     }
 
     static CompletionStage<ChangeOutcome> refuseForNow(String why) {

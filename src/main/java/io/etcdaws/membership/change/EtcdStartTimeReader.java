@@ -29,6 +29,6 @@ public final class EtcdStartTimeReader {
                                 .thenAccept(time -> time.ifPresent(it -> started.put(voter.id(), it)))
                                 .toCompletableFuture()))
                 .toArray(CompletableFuture<?>[]::new);
-        return CompletableFuture.allOf(answers).handle((done, failure) -> Map.copyOf(started));
+        return CompletableFuture.allOf(answers).handle((_, _) -> Map.copyOf(started));
     }
 }

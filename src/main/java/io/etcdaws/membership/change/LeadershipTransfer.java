@@ -58,7 +58,7 @@ final class LeadershipTransfer extends ChangeAttempt {
             return refuseForNow("timed out before it was sent");
         }
         return EtcdCallFutures.branch(
-                client.transferLeadership(leader, to.id()), done -> readBack("etcd confirmed it"), this::failed);
+                client.transferLeadership(leader, to.id()), _ -> readBack("etcd confirmed it"), this::failed);
     }
 
     private CompletionStage<ChangeOutcome> failed(EtcdException why) {
@@ -77,7 +77,7 @@ final class LeadershipTransfer extends ChangeAttempt {
             }
             return leaders.isEmpty()
                     ? new Uncertain("no member reported the leader; " + after)
-                    : new Refused(leaders.get(0) + " is the leader, not " + to + "; " + after, false);
+                    : new Refused(leaders.getFirst() + " is the leader, not " + to + "; " + after, false);
         });
     }
 

@@ -117,7 +117,7 @@ final class LockedMembershipChange extends ChangeAttempt {
                         return findRoute(next + 1, Optional.of(candidate), skipped);
                     }
                     Route route = new Route(candidate, list.answeredBy(), removed);
-                    return releaseEarlier(candidate).thenCompose(ignored -> lock(route));
+                    return releaseEarlier(candidate).thenCompose(_ -> lock(route));
                 },
                 why -> skip.apply(why.detail()));
     }
@@ -126,7 +126,7 @@ final class LockedMembershipChange extends ChangeAttempt {
     private CompletionStage<Void> releaseEarlier(EtcdEndpoint sender) {
         CompletionStage<Void> released = completedFuture(null);
         for (Lock lock : context.unreleased()) {
-            released = released.thenCompose(ignored -> release(sender, lock).exceptionally(failure -> null));
+            released = released.thenCompose(_ -> release(sender, lock).exceptionally(_ -> null));
         }
         return released;
     }
@@ -135,8 +135,8 @@ final class LockedMembershipChange extends ChangeAttempt {
     private CompletionStage<Void> release(EtcdEndpoint sender, Lock lock) {
         context.unreleased().add(lock);
         return client.unlock(sender, lock)
-                .thenAccept(done -> context.unreleased().remove(lock))
-                .acceptEither(context.pause().apply(LONGEST_RELEASE), done -> {});
+                .thenAccept(_ -> context.unreleased().remove(lock))
+                .acceptEither(context.pause().apply(LONGEST_RELEASE), _ -> {});
     }
 
     private CompletionStage<ChangeOutcome> lock(Route route) {
@@ -163,10 +163,10 @@ final class LockedMembershipChange extends ChangeAttempt {
         CompletionStage<ChangeOutcome> changed = readList(route);
         // After a change that costs the leader, the release may hang. The result must not wait for it.
         return EtcdCallFutures.optional(changed)
-                .thenCompose(ended -> release(route.sender(), lock))
-                .exceptionally(failure -> null)
+                .thenCompose(_ -> release(route.sender(), lock))
+                .exceptionally(_ -> null)
                 .thenRun(() -> passed("unlocked"))
-                .thenCompose(released -> changed);
+                .thenCompose(_ -> changed);
     }
 
     private static ChangeOutcome lockRefused(EtcdException failure) {
@@ -202,7 +202,7 @@ final class LockedMembershipChange extends ChangeAttempt {
         return isIsolated()
                 .thenCompose(isolated -> isolated
                         ? refuseForNow(unsafe)
-                        : transferLeadership(route).thenCompose(ignored -> probeAgain(route)));
+                        : transferLeadership(route).thenCompose(_ -> probeAgain(route)));
     }
 
     /** Returns whether only this node cannot reach the member that is to be removed, according to the leader. */
@@ -219,7 +219,7 @@ final class LockedMembershipChange extends ChangeAttempt {
         boolean leaderAnswers =
                 basis.members().stream().anyMatch(member -> basis.leads(member) && basis.healthy(member));
         return leaderAnswers
-                ? client.received(via.get(0), from.id())
+                ? client.received(via.getFirst(), from.id())
                         .handle((bytes, failure) -> failure == null ? OptionalLong.of(bytes) : OptionalLong.empty())
                 : completedFuture(OptionalLong.empty());
     }
@@ -236,7 +236,7 @@ final class LockedMembershipChange extends ChangeAttempt {
                         .map(Member::id)
                         .orElse(route.senderId().get()))
                 .thenCompose(next -> client.transferLeadership(route.removed().get(), next))
-                .handle((moved, failure) -> null);
+                .handle((_, _) -> null);
     }
 
     private CompletionStage<ChangeOutcome> probeAgain(Route route) {
@@ -347,7 +347,7 @@ final class LockedMembershipChange extends ChangeAttempt {
     /** Reads a member's list through the quorum, or its local list if that fails. The result is empty if both reads fail. */
     private CompletionStage<Optional<MemberList>> bestList(EtcdEndpoint witness) {
         return EtcdCallFutures.optional(
-                client.members(witness, true).exceptionallyCompose(failure -> client.members(witness, false)));
+                client.members(witness, true).exceptionallyCompose(_ -> client.members(witness, false)));
     }
 
     private ChangeOutcome notSeen(EtcdException why, Optional<MemberList> list) {

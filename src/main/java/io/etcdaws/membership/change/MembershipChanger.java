@@ -112,7 +112,7 @@ public final class MembershipChanger extends AbstractBehavior<MembershipChanger.
         }
         running = Optional.of(new Running(attempt, replyTo));
         timers.startSingleTimer(new DeadlinePassed(attempt), deadline);
-        getContext().pipeToSelf(attempt.run(), (outcome, neverFails) -> new Ended(attempt, outcome));
+        getContext().pipeToSelf(attempt.run(), (outcome, _) -> new Ended(attempt, outcome));
         return this;
     }
 

@@ -96,7 +96,7 @@ public record MemberHashComparer(MaintenanceClient client, Function<HostAddress,
                 .flatMap(it -> seen.addressOf(it, view.id()))
                 .map(this::probe)
                 .filter(it -> it.reportedCluster().equals(Optional.of(view.id())))
-                .flatMap(it -> withMembers(seen, view, it.reportedMembers(), first, any -> true))
+                .flatMap(it -> withMembers(seen, view, it.reportedMembers(), first, _ -> true))
                 .filter(it -> !it.majority().isEmpty())
                 .or(() -> result);
     }
@@ -106,7 +106,7 @@ public record MemberHashComparer(MaintenanceClient client, Function<HostAddress,
         Map<HostAddress, PeerState> peers = new HashMap<>(seen.peers());
         members.stream()
                 .filter(it -> it.voter() && isProbed.test(it))
-                .map(it -> it.peerUrls().get(0).host())
+                .map(it -> it.peerUrls().getFirst().host())
                 .forEach(address -> peers.put(address, probe(address)));
         return Optional.of(view.withMembers(members, peers))
                 .filter(ComparisonSchedule::hasPair)

@@ -51,7 +51,7 @@ final class ConfigFileSearch {
             return own.filter(BootstrapIdCalculator::isSoleFounder).isEmpty() || own.equals(runsWithoutFile)
                     ? Optional.empty()
                     : ofProcess(own.orElseThrow(), peers);
-        } catch (IOException e) {
+        } catch (IOException _) {
             return Optional.empty();
         }
     }
@@ -64,7 +64,7 @@ final class ConfigFileSearch {
         String prefix = own.cluster() + " ";
         Optional<EtcdCommand> given = data.commandOfEtcd();
         if (given.isEmpty()) {
-            return note.read(text -> text.lines().toList().get(0))
+            return note.read(text -> text.lines().toList().getFirst())
                     .filter(line -> line.startsWith(prefix))
                     .map(line -> new EtcdConfigFile(line.substring(prefix.length()), Source.STOPPED_PROCESS, first));
         }
@@ -103,7 +103,7 @@ final class ConfigFileSearch {
     private boolean isPeersFile(Path file) {
         try {
             return Files.isSameFile(file, peersFile);
-        } catch (IOException e) {
+        } catch (IOException _) {
             return false;
         }
     }

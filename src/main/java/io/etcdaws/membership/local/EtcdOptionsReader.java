@@ -82,7 +82,7 @@ record EtcdOptionsReader(PeersFileSettings peersFile, boolean uniqueToken, Suppl
                     .filter(it -> it.forbidsQuotes() && quoted.contains(it.flag()))
                     .forEach(it -> values.put(it.flag(), '"' + values.getOrDefault(it.flag(), "") + '"'));
             return Optional.of(values);
-        } catch (IOException | IllegalArgumentException e) {
+        } catch (IOException | IllegalArgumentException _) {
             return Optional.empty();
         }
     }

@@ -148,14 +148,14 @@ record EtcdUnit(
                     Files.notExists(Path.of(file))
                             ? List.of()
                             : EnvironmentFile.read(Path.of(file)).assignments());
-        } catch (ConfigurationException | InvalidPathException e) {
+        } catch (ConfigurationException | InvalidPathException _) {
             return Optional.empty();
         }
     }
 
     /** Whether the command is etcd itself. A script or a container may add options, and may see other files. */
     boolean runsEtcdDirectly() {
-        return !words.isEmpty() && words.get(0).matches("(.*/)?etcd2?");
+        return !words.isEmpty() && words.getFirst().matches("(.*/)?etcd2?");
     }
 
     /** Whether etcd is certain to get all flags of the command, and all variables of the unit and of the peers file. */
@@ -240,7 +240,7 @@ record EtcdUnit(
             return word.startsWith("/")
                     && (targetOf(Path.of(word)).equals(targetOf(peersFile))
                             || Files.isSameFile(Path.of(word), peersFile));
-        } catch (IOException | InvalidPathException e) {
+        } catch (IOException | InvalidPathException _) {
             return false;
         }
     }

@@ -49,7 +49,7 @@ record EtcdUnitStatus(String shown, String logged) {
         if (ends.isEmpty()) {
             return shownEnd();
         }
-        End last = ends.get(ends.size() - 1);
+        End last = ends.getLast();
         int times = 1;
         while (last.kind() != End.Kind.CLEAN
                 && times < ends.size()

@@ -49,7 +49,7 @@ public record LocalEtcdEvidenceReader(Settings settings) {
     private static OptionalLong memoryBytes() {
         try {
             return Kernel.memoryBytes("MemTotal");
-        } catch (IOException e) {
+        } catch (IOException _) {
             return OptionalLong.empty();
         }
     }

@@ -169,7 +169,7 @@ public final class MachineLocalFiles implements LocalFiles {
                     .filter(own::isOf)
                     .flatMap(member -> member.peerUrls().stream())
                     .toList();
-        } catch (IOException e) {
+        } catch (IOException _) {
             return List.of(); // etcd judges its database.
         }
     }
@@ -185,7 +185,7 @@ public final class MachineLocalFiles implements LocalFiles {
     private static boolean isOfThisMachine(HostAddress host) {
         try {
             return !host.isName() && NetworkInterface.getByInetAddress(InetAddress.getByName(host.inUrl())) != null;
-        } catch (IOException e) {
+        } catch (IOException _) {
             return false;
         }
     }
@@ -193,7 +193,7 @@ public final class MachineLocalFiles implements LocalFiles {
     private Optional<InstanceId> machine() {
         try {
             return onEc2 ? InstanceId.fromName(Files.readString(HARDWARE).strip()) : Optional.empty();
-        } catch (IOException e) {
+        } catch (IOException _) {
             return Optional.empty();
         }
     }

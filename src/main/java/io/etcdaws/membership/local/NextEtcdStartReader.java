@@ -75,7 +75,7 @@ final class NextEtcdStartReader {
                 limit, "systemctl", "show", "--property=" + EtcdUnit.PROPERTIES, "etcd.service", "etcd*.service");
         Optional<EtcdUnit> unit = shown.flatMap(it -> EtcdUnit.among(it, peersFile));
         Optional<String> defaults = unit.filter(EtcdUnit::hasAllVariables)
-                .flatMap(any -> SystemdQuery.answer(limit, "systemctl", "show-environment"));
+                .flatMap(_ -> SystemdQuery.answer(limit, "systemctl", "show-environment"));
         EtcdOptions options = unit.map(it -> ofUnit(it, EtcdUnit.environmentIn(defaults.orElse(""))))
                 .orElseGet(this::withoutUnit);
         Reading reading = unit.map(it -> readingOf(it, defaults.isPresent()))
@@ -89,7 +89,7 @@ final class NextEtcdStartReader {
                 options,
                 lacksFile ? Reading.UNREAD_FILE : reading,
                 databaseBytes(),
-                unit.filter(EtcdUnit::runsEtcdDirectly).flatMap(it -> findOtherDirectory(options)),
+                unit.filter(EtcdUnit::runsEtcdDirectly).flatMap(_ -> findOtherDirectory(options)),
                 Optional.empty(),
                 Optional.empty());
     }
@@ -153,7 +153,7 @@ final class NextEtcdStartReader {
     private static Optional<EtcdVersion> versionOf(Path program) {
         try {
             return Optional.of(EtcdVersion.parse(new EtcdTrialStarter(program).version()));
-        } catch (IOException e) {
+        } catch (IOException _) {
             return Optional.empty();
         }
     }
@@ -171,7 +171,7 @@ final class NextEtcdStartReader {
     private Optional<EtcdCommand> runningEtcd() {
         try {
             return data.commandOfEtcd();
-        } catch (IOException e) {
+        } catch (IOException _) {
             return Optional.empty();
         }
     }
@@ -188,7 +188,7 @@ final class NextEtcdStartReader {
     private static boolean isOther(Path one, Path other) {
         try {
             return !Files.isSameFile(one.normalize(), other.normalize());
-        } catch (IOException e) {
+        } catch (IOException _) {
             return Files.notExists(one) != Files.notExists(other);
         }
     }
@@ -196,7 +196,7 @@ final class NextEtcdStartReader {
     private long databaseBytes() {
         try (DatabaseFile database = new DatabaseFile(data.files().database())) {
             return database.size();
-        } catch (IOException e) {
+        } catch (IOException _) {
             return 0;
         }
     }

@@ -32,15 +32,15 @@ record StoppedDatabaseReader(EtcdData data) {
                 return OptionalLong.empty();
             }
             List<Path> old = new SetAsideDatabases(data.files().directory()).list();
-            long kept =
-                    !old.isEmpty() && SetAsideDatabases.clusterOf(old.get(0)).equals(Optional.of(cluster))
-                            ? readRevision(old.get(0))
-                            : 0;
+            long kept = !old.isEmpty()
+                            && SetAsideDatabases.clusterOf(old.getFirst()).equals(Optional.of(cluster))
+                    ? readRevision(old.getFirst())
+                    : 0;
             long present = data.inspect().directory().cluster().equals(Optional.of(cluster))
                     ? readRevision(data.files().database())
                     : 0;
             return OptionalLong.of(Math.max(present, kept));
-        } catch (IOException e) {
+        } catch (IOException _) {
             return OptionalLong.empty();
         }
     }
@@ -48,7 +48,7 @@ record StoppedDatabaseReader(EtcdData data) {
     private static long readRevision(Path database) throws IOException {
         try (DatabaseFile file = new DatabaseFile(database)) {
             return file.revision();
-        } catch (DamagedSnapshotException | NoSuchFileException e) {
+        } catch (DamagedSnapshotException | NoSuchFileException _) {
             return 0;
         }
     }
@@ -62,7 +62,7 @@ record StoppedDatabaseReader(EtcdData data) {
         long stamp = data.files().stamp();
         try (DatabaseFile file = new DatabaseFile(data.files().database())) {
             // No running etcd vouches for the pages.
-            file.visit("key", (key, value) -> true);
+            file.visit("key", (_, _) -> true);
             return new MemberSnapshot(
                             own.cluster(),
                             own.member(),

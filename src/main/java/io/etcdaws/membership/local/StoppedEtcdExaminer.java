@@ -77,7 +77,7 @@ public final class StoppedEtcdExaminer {
     private StoppedMemberData withNote(StoppedMemberData stopped) {
         try {
             return stopped.with(entries.read(stopped.of(), data.isNewerThanNote()));
-        } catch (IOException e) {
+        } catch (IOException _) {
             return stopped.with(entries.read(stopped.of(), true));
         }
     }
@@ -141,8 +141,8 @@ public final class StoppedEtcdExaminer {
     private TrialStartResult readAllKeys(StoppedMemberData stopped) throws IOException {
         if (files.database().toFile().length() > 0) {
             try (DatabaseFile database = new DatabaseFile(files.database())) {
-                database.visit("key", (key, value) -> true);
-            } catch (DamagedSnapshotException e) {
+                database.visit("key", (_, _) -> true);
+            } catch (DamagedSnapshotException _) {
                 return DataDamageRules.judge(stopped, "", "a page of the database is not valid", Optional.empty());
             }
         }
@@ -161,7 +161,7 @@ public final class StoppedEtcdExaminer {
             } else if (data.inspect().directory().isEmpty()) {
                 entries.noteNextMember();
             }
-        } catch (IOException e) {
+        } catch (IOException _) {
             // etcd must start anyway. A rebuild would need to write here, too.
         }
     }
@@ -190,7 +190,7 @@ public final class StoppedEtcdExaminer {
                 return reading;
             }
             return Optional.of(new Reading(readFiles(own), stamp));
-        } catch (IOException e) {
+        } catch (IOException _) {
             return Optional.empty();
         }
     }
@@ -202,7 +202,7 @@ public final class StoppedEtcdExaminer {
         try (DatabaseFile database = new DatabaseFile(files.database())) {
             applied = database.appliedEntry();
             version = database.clusterVersion();
-        } catch (DamagedSnapshotException | NoSuchFileException e) {
+        } catch (DamagedSnapshotException | NoSuchFileException _) {
             // etcd judges that.
         }
         return new StoppedMemberData(
@@ -220,7 +220,7 @@ public final class StoppedEtcdExaminer {
     boolean etcdRuns() {
         try {
             return data.isInUse();
-        } catch (IOException e) {
+        } catch (IOException _) {
             return false;
         }
     }

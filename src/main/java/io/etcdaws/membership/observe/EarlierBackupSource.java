@@ -10,7 +10,7 @@ import java.util.concurrent.CompletionStage;
 @FunctionalInterface
 public interface EarlierBackupSource {
     /** A source that reads nothing, for a command that decides nothing about the start of etcd. */
-    EarlierBackupSource UNUSED = (self, group) -> CompletableFuture.completedFuture(EarlierBackup.UNREAD);
+    EarlierBackupSource UNUSED = (_, _) -> CompletableFuture.completedFuture(EarlierBackup.UNREAD);
 
     /** Searches the backup of the group, within a deadline. A failure of the store is part of the result. */
     CompletionStage<EarlierBackup> find(LocalNode self, ScalingGroup group);

@@ -152,7 +152,7 @@ public final class GroupScanner extends RetryingAwsActor<GroupScanner.Command> {
     }
 
     private void enqueue(Request request, ActorRef<ScanReply> replyTo) {
-        List<ActorRef<ScanReply>> askers = waiting.computeIfAbsent(request, it -> new ArrayList<>());
+        List<ActorRef<ScanReply>> askers = waiting.computeIfAbsent(request, _ -> new ArrayList<>());
         askers.add(replyTo);
         if (askers.size() == 1) {
             begin(new Call<>(

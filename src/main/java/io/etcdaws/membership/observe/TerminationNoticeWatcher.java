@@ -69,9 +69,9 @@ public final class TerminationNoticeWatcher extends AbstractBehavior<Termination
     @Override
     public Receive<Command> createReceive() {
         return newReceiveBuilder()
-                .onMessage(Poll.class, poll -> poll())
+                .onMessage(Poll.class, _ -> poll())
                 .onMessage(Seen.class, seen -> onSeen(seen.event()))
-                .onMessage(Forget.class, forget -> {
+                .onMessage(Forget.class, _ -> {
                     told = Optional.empty();
                     return this;
                 })

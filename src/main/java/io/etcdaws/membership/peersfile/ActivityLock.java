@@ -47,7 +47,7 @@ public record ActivityLock(Path path) {
                 }
             }
             return channel;
-        } catch (IOException | OverlappingFileLockException e) {
+        } catch (IOException | OverlappingFileLockException _) {
             return () -> {};
         }
     }
@@ -62,7 +62,7 @@ public record ActivityLock(Path path) {
         }
         try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ, LinkOption.NOFOLLOW_LINKS)) {
             return channel.tryLock(0, Long.MAX_VALUE, true) == null ? State.HELD : State.RELEASED;
-        } catch (IOException e) {
+        } catch (IOException _) {
             return State.UNREADABLE;
         }
     }

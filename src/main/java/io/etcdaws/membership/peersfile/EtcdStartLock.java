@@ -43,7 +43,7 @@ public final class EtcdStartLock {
     private static Path targetOf(Path peersFile) {
         try {
             return FilesystemPeersFile.targetOf(peersFile);
-        } catch (IOException e) {
+        } catch (IOException _) {
             return peersFile; // cannot be written either, and that is reported then
         }
     }
@@ -89,7 +89,7 @@ public final class EtcdStartLock {
         try {
             FileLock lock = channel.tryLock();
             return lock == null;
-        } catch (OverlappingFileLockException e) {
+        } catch (OverlappingFileLockException _) {
             return true;
         }
     }
@@ -100,7 +100,7 @@ public final class EtcdStartLock {
         }
         try {
             held.close();
-        } catch (IOException e) {
+        } catch (IOException _) {
             // The lock is released when the process exits.
         } finally {
             held = null;
@@ -123,7 +123,7 @@ public final class EtcdStartLock {
                 release();
                 tryTake();
             }
-        } catch (IOException e) {
+        } catch (IOException _) {
             // The next start then asks no peer first.
         }
     }
@@ -133,7 +133,7 @@ public final class EtcdStartLock {
         try {
             Duration since = Duration.between(Files.getLastModifiedTime(path).toInstant(), now);
             return since.abs().compareTo(EARLY) < 0 && since.compareTo(upFor()) < 0;
-        } catch (IOException e) {
+        } catch (IOException _) {
             return false;
         }
     }
@@ -141,7 +141,7 @@ public final class EtcdStartLock {
     public boolean startedSinceBoot(Instant now) {
         try {
             return Files.getLastModifiedTime(path).toInstant().isAfter(now.minus(upFor()));
-        } catch (IOException e) {
+        } catch (IOException _) {
             return false;
         }
     }

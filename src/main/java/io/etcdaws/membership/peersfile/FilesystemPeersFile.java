@@ -38,7 +38,7 @@ public record FilesystemPeersFile(Path path) implements PeersFile {
         } catch (FileTooLargeException e) {
             LoggerFactory.getLogger(FilesystemPeersFile.class).warn("cannot read the peers file {}", e.getMessage());
             return Optional.empty();
-        } catch (IOException e) {
+        } catch (IOException _) {
             return Optional.empty();
         }
     }
@@ -122,7 +122,7 @@ public record FilesystemPeersFile(Path path) implements PeersFile {
     private static boolean holds(Path target, String content) {
         try {
             return new SymlinkSafeFile(target).readText(LARGEST_BYTES).equals(content);
-        } catch (IOException e) {
+        } catch (IOException _) {
             // The file is replaced. A write reports any problem.
             return false;
         }

@@ -33,7 +33,7 @@ public final class HighestLogIndexFile implements HighestLogIndexStore {
     public OptionalLong stampOfData() {
         try {
             return OptionalLong.of(data.stamp());
-        } catch (IOException e) {
+        } catch (IOException _) {
             return OptionalLong.empty();
         }
     }
@@ -66,7 +66,7 @@ public final class HighestLogIndexFile implements HighestLogIndexStore {
     private Optional<String> volumeToNote() {
         try {
             return data.volume();
-        } catch (IOException e) {
+        } catch (IOException _) {
             return line().flatMap(Line::volume);
         }
     }
@@ -76,7 +76,7 @@ public final class HighestLogIndexFile implements HighestLogIndexStore {
             return data.volume().equals(Optional.of(volume))
                     ? Optional.empty()
                     : Optional.of("it is no longer on volume " + volume);
-        } catch (IOException e) {
+        } catch (IOException _) {
             return Optional.of("it is unknown whether it is still on volume " + volume);
         }
     }

@@ -19,7 +19,7 @@ public record LastEtcdStartFile(String member, long logged, long stamp, Optional
     /** Returns the record of the last start, or empty if its file is missing or cannot be read. */
     public static Optional<LastEtcdStartFile> read(Path peersFile) {
         return NoteFile.beside(peersFile, ENDING).read(text -> {
-            String[] data = text.lines().toList().get(0).split(" ", -1);
+            String[] data = text.lines().toList().getFirst().split(" ", -1);
             Optional<TrialStartResult> trial = text.lines()
                     .skip(1)
                     .findFirst()

@@ -30,7 +30,7 @@ final class LockFiles {
             giveToOwnerOf(path.resolveSibling("."), real);
             ifCreated.run();
             return channel;
-        } catch (FileAlreadyExistsException e) {
+        } catch (FileAlreadyExistsException _) {
             // A pipe would block if it were opened only for writing.
             return FileChannel.open(real, StandardOpenOption.READ, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS);
         }
@@ -46,7 +46,7 @@ final class LockFiles {
             if (!narrower.equals(mode)) {
                 file.setPermissions(PosixFilePermissions.fromString(narrower));
             }
-        } catch (IOException e) {
+        } catch (IOException _) {
             // Only the owner may change the mode. The lock works all the same.
         }
     }
@@ -56,7 +56,7 @@ final class LockFiles {
         try {
             Files.getFileAttributeView(file, FileOwnerAttributeView.class, LinkOption.NOFOLLOW_LINKS)
                     .setOwner(Files.getOwner(directory));
-        } catch (IOException e) {
+        } catch (IOException _) {
             // Only root may give a file away. The lock works all the same.
         }
     }

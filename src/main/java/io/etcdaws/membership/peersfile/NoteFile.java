@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.function.Function;
 import org.slf4j.LoggerFactory;
@@ -25,7 +26,11 @@ public record NoteFile(Path path) {
     public <T> Optional<T> read(Function<String, T> parser) {
         try {
             return new SymlinkSafeFile(path).read().map(parser);
-        } catch (IOException | IllegalArgumentException | IndexOutOfBoundsException | DateTimeException e) {
+        } catch (IOException
+                | IllegalArgumentException
+                | IndexOutOfBoundsException
+                | NoSuchElementException
+                | DateTimeException _) {
             return Optional.empty();
         }
     }

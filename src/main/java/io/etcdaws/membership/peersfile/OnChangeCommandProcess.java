@@ -31,14 +31,14 @@ final class OnChangeCommandProcess {
         try {
             return exited(
                     ChildProcess.start(builder).await(command.deadline(), "", output::add, output::add), took.get());
-        } catch (ChildProcess.TimedOut e) {
+        } catch (ChildProcess.TimedOut _) {
             return new Result(
                     false,
                     "timed out and was killed after " + ObservationText.duration(command.deadline()) + ": "
                             + output.text());
         } catch (IOException e) {
             return Result.notStarted(String.valueOf(e.getMessage()));
-        } catch (CancellationException e) {
+        } catch (CancellationException _) {
             return new Result(false, "was cancelled, because etcd-aws stops or reloads");
         }
     }

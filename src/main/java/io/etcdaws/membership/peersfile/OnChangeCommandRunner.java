@@ -67,7 +67,7 @@ public final class OnChangeCommandRunner extends AbstractBehavior<OnChangeComman
         waiting = new ArrayList<>();
         CompletableFuture<Result> run =
                 execution.result().exceptionally(failure -> Result.notStarted("unexpected error: " + failure));
-        getContext().pipeToSelf(run, (result, never) -> new Ended(result));
+        getContext().pipeToSelf(run, (result, _) -> new Ended(result));
     }
 
     private Behavior<Command> onEnded(Ended ended) {

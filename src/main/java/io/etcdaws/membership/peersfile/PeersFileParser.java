@@ -23,7 +23,7 @@ public final class PeersFileParser {
             return parse(text)
                     .filter(cluster -> PeersFileContent.of(cluster, settings).equals(text))
                     .isPresent();
-        } catch (InvalidPeersFileValueException e) {
+        } catch (InvalidPeersFileValueException _) {
             return false;
         }
     }
@@ -55,7 +55,7 @@ public final class PeersFileParser {
         try {
             PeerUrl.parse(text);
             return true;
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             return false;
         }
     }

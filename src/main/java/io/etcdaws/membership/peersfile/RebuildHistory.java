@@ -46,7 +46,7 @@ public final class RebuildHistory {
         String[] words = line.split(" ", 3);
         try {
             return words.length > 1 && NoteFile.isWithin(REBUILDS_COUNT_FOR, Instant.parse(words[1]), now);
-        } catch (DateTimeParseException e) {
+        } catch (DateTimeParseException _) {
             return false;
         }
     }

@@ -19,7 +19,7 @@ public interface InterventionListener {
             outcome = e.kind().nothingDone()
                     ? new ChangeOutcome.Refused(e.detail(), false)
                     : new ChangeOutcome.Uncertain(e.detail());
-        } catch (CancellationException e) {
+        } catch (CancellationException _) {
             outcome = new ChangeOutcome.Uncertain("the job was cancelled before etcd answered");
         }
         tried(seen, intervention, outcome);

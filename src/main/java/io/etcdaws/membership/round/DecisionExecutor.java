@@ -277,7 +277,7 @@ final class DecisionExecutor extends AbstractBehavior<DecisionExecutor.Command> 
     private Behavior<Command> placeFile(PlaceFile task) {
         if (task.decision() instanceof Refuse refuse) {
             ActionOutcome refused = new ActionOutcome.Last(RunResult.refused(refuse));
-            return replyLater(task.replyTo(), noted.handle((done, failure) -> refused));
+            return replyLater(task.replyTo(), noted.handle((_, _) -> refused));
         }
         if (task.decision() instanceof Converged converged) {
             return writeFile(task, converged.content());

@@ -85,7 +85,7 @@ final class GroupTagger extends AbstractBehavior<GroupTagger.Command> {
         getContext()
                 .pipeToSelf(
                         noted.thenCompose(
-                                any -> group.record(self, request.seen().group().name(), tag)),
+                                _ -> group.record(self, request.seen().group().name(), tag)),
                         (done, failure) ->
                                 failure == null ? new Tagged(request, done) : new NotTagged(request, failure));
         return this;

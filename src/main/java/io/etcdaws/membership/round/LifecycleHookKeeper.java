@@ -211,7 +211,7 @@ final class LifecycleHookKeeper extends AbstractBehavior<LifecycleHookKeeper.Com
                         notice, it, lifecycle.hooks(), lifecycle.lastSnapshot(), decision)));
         if (extended.isPresent() && isUnextendedFor(OVERDUE)) {
             actions.hold(due.self(), extended.get().name(), LifecycleTransition.TERMINATING)
-                    .whenComplete((done, failure) -> {
+                    .whenComplete((_, failure) -> {
                         if (failure != null) {
                             log.warn(
                                     "cannot delay the termination of this instance: {}",
@@ -237,7 +237,7 @@ final class LifecycleHookKeeper extends AbstractBehavior<LifecycleHookKeeper.Com
                                 hold.seen().self(),
                                 hold.seen().group().name(),
                                 hold.decision().transition()),
-                        (done, failure) -> new Extended(hold, Optional.ofNullable(failure)));
+                        (_, failure) -> new Extended(hold, Optional.ofNullable(failure)));
         return this;
     }
 

@@ -39,7 +39,7 @@ record LocalDataActions(ReconcilerPorts ports) {
                     ports.files().allowStart();
                     return done;
                 })
-                .exceptionally(failure -> done);
+                .exceptionally(_ -> done);
     }
 
     /** Notes that the data which etcd serves has passed the guards, and does not wait for the write. */

@@ -38,7 +38,7 @@ record LocalFilesReader(ReconcilerPorts ports) {
             boolean mayRead = run.isEmpty() || ports.isPlan() || ports.files().tryLock();
             return mayRead ? Optional.of(readBeforeProbes(last)) : Optional.empty();
         } finally {
-            run.filter(Future::isDone).ifPresent(ended -> ports.files().unlock());
+            run.filter(Future::isDone).ifPresent(_ -> ports.files().unlock());
         }
     }
 

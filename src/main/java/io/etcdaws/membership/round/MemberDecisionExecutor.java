@@ -131,8 +131,7 @@ final class MemberDecisionExecutor extends AbstractBehavior<MemberDecisionExecut
             ports.files().recordRebuild(member);
             return member;
         });
-        getContext()
-                .pipeToSelf(recorded, (done, failure) -> new RebuildRecorded(removal, Optional.ofNullable(failure)));
+        getContext().pipeToSelf(recorded, (_, failure) -> new RebuildRecorded(removal, Optional.ofNullable(failure)));
         return this;
     }
 
@@ -176,7 +175,7 @@ final class MemberDecisionExecutor extends AbstractBehavior<MemberDecisionExecut
         TransferLeadership move = transfer.decision();
         // Only the leader's node decides on a transfer, so the list of healthy voters begins with the leader.
         EtcdEndpoint leader =
-                healthyVoters(move.basis(), transfer.seen(), transfer.probed()).get(0);
+                healthyVoters(move.basis(), transfer.seen(), transfer.probed()).getFirst();
         var replyTo = getContext().messageAdapter(ChangeOutcome.class, outcome -> new TransferEnded(transfer, outcome));
         changerOf(transfer.seen().self())
                 .tell(new MembershipChanger.TransferLeadership(move.to(), move.basis(), leader, replyTo));

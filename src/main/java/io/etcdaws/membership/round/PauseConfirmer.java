@@ -49,7 +49,7 @@ final class PauseConfirmer {
                         seen.group().name(),
                         OperatorPause.CONFIRMATION_TAG,
                         pause.confirmationWith(seen.self().id()))
-                .whenComplete((done, failure) -> {
+                .whenComplete((_, failure) -> {
                     if (failure != null) {
                         log.warn(
                                 "this node obeys the pause, but cannot confirm that: {}",

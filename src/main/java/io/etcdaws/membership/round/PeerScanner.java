@@ -131,7 +131,7 @@ final class PeerScanner extends AbstractBehavior<PeerScanner.Command> {
     }
 
     private ActorRef<PeerProber.Command> proberOf(EtcdEndpoint peer) {
-        return probers.computeIfAbsent(peer, any -> {
+        return probers.computeIfAbsent(peer, _ -> {
             var prober = getContext().spawnAnonymous(ports.sources().prober().apply(peer));
             getContext().watch(prober);
             return prober;

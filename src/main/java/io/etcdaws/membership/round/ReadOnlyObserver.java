@@ -69,7 +69,7 @@ public final class ReadOnlyObserver extends AbstractBehavior<ReadOnlyObserver.Co
         this.pacing = new RoundPacing(ports.settings(), ports.jitter(), ports.now());
         var scanner = context.spawn(ports.sources().groupScanner(), "group-scanner");
         var notices = context.messageAdapter(RoundObserver.Noticed.class, NoticeChanged::new);
-        var subscribers = new RoundObserver.Subscribers(notices::tell, group -> {});
+        var subscribers = new RoundObserver.Subscribers(notices::tell, _ -> {});
         this.observer = context.spawn(
                 RoundObserver.create(ports, scanner, progress, subscribers, Optional.empty()), "observer");
         context.getChildren().forEach(context::watch);
@@ -91,8 +91,8 @@ public final class ReadOnlyObserver extends AbstractBehavior<ReadOnlyObserver.Co
                 .onMessage(RetryDue.class, due -> observe(due.look()))
                 .onMessage(
                         TimedOut.class,
-                        timedOut -> fail(progress.timedOutAfter(ports.settings().timeout())))
-                .onMessage(Stop.class, stop -> Behaviors.stopped())
+                        _ -> fail(progress.timedOutAfter(ports.settings().timeout())))
+                .onMessage(Stop.class, _ -> Behaviors.stopped())
                 .onSignal(Terminated.class, ReconcilerSupervisor::escalate)
                 .build();
     }

@@ -155,11 +155,11 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
         return newReceiveBuilder()
                 .onMessage(Observed.class, observed -> onObserved(observed.reply()))
                 .onMessage(Acted.class, acted -> onActed(acted.outcome()))
-                .onMessage(RoundDue.class, due -> observe())
+                .onMessage(RoundDue.class, _ -> observe())
                 .onMessage(Learned.class, learned -> learn(learned.update().apply(known)))
-                .onMessage(DecideSoon.class, soon -> learn(known.urgent()))
-                .onMessage(Finish.class, finish -> acting ? learn(known.finishing()) : draining())
-                .onMessage(TimedOut.class, timedOut -> onTimedOut())
+                .onMessage(DecideSoon.class, _ -> learn(known.urgent()))
+                .onMessage(Finish.class, _ -> acting ? learn(known.finishing()) : draining())
+                .onMessage(TimedOut.class, _ -> onTimedOut())
                 .onSignal(Terminated.class, ReconcilerSupervisor::escalate)
                 .build();
     }
@@ -354,10 +354,10 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
     private Behavior<Command> draining() {
         timers.cancelAll();
         executor.tell(new DecisionExecutor.Drain(
-                getContext().messageAdapter(DecisionExecutor.Drained.class, any -> new Drained())));
+                getContext().messageAdapter(DecisionExecutor.Drained.class, _ -> new Drained())));
         return ReconcilerSupervisor.escalating(Command.class)
-                .onMessage(Drained.class, drained -> end(new RunResult(ExitCode.DONE, "stopped")))
-                .onAnyMessage(late -> Behaviors.same())
+                .onMessage(Drained.class, _ -> end(new RunResult(ExitCode.DONE, "stopped")))
+                .onAnyMessage(_ -> Behaviors.same())
                 .build();
     }
 

@@ -37,7 +37,7 @@ final class ReconcilerSupervisor {
                         onBug.accept(RunResult.bug(failed.getCause().toString()));
                         return Behaviors.stopped();
                     })
-                    .onSignal(Terminated.class, ended -> Behaviors.stopped())
+                    .onSignal(Terminated.class, _ -> Behaviors.stopped())
                     .build();
         });
     }

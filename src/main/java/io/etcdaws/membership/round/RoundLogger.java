@@ -71,7 +71,7 @@ final class RoundLogger {
     /** Removes the error texts of silent peers from an observation. They differ from round to round, and must not count as a change. */
     private static Observation withoutErrors(Observation observation) {
         Map<HostAddress, PeerState> peers = new HashMap<>(observation.peers());
-        peers.replaceAll((address, state) -> state instanceof PeerState.Silent ? new PeerState.Silent("") : state);
+        peers.replaceAll((_, state) -> state instanceof PeerState.Silent ? new PeerState.Silent("") : state);
         return observation.with(peers);
     }
 

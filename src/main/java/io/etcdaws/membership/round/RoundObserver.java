@@ -221,7 +221,7 @@ final class RoundObserver extends AbstractBehavior<RoundObserver.Command> {
                 .onMessage(ListedProbed.class, it -> onListedProbed(it.result()))
                 .onMessage(NodeRead.class, this::onNodeRead)
                 .onMessage(Glanced.class, it -> onGlanced(it.reply()))
-                .onMessage(TagOverdue.class, it -> endTagStage())
+                .onMessage(TagOverdue.class, _ -> endTagStage())
                 .onMessage(Observe.class, this::onObserve)
                 .onMessage(MetadataRead.class, it -> onMetadataRead(it.request(), it.reply()))
                 .onMessage(NoticesRead.class, it -> onNoticesRead(it.event()))
@@ -477,7 +477,7 @@ final class RoundObserver extends AbstractBehavior<RoundObserver.Command> {
         var outage = new AwsOutageRules(
                 notices.notice(),
                 request.last().isPresent(),
-                unlistedSince.filter(any -> failure.isUnlisted()),
+                unlistedSince.filter(_ -> failure.isUnlisted()),
                 run.isPresent() && ports.isPeriodic());
         return switch (outage.next(ports.now(), ports.policy())) {
             case USE_LAST_ANSWER ->
@@ -489,7 +489,7 @@ final class RoundObserver extends AbstractBehavior<RoundObserver.Command> {
     }
 
     private Behavior<Command> fail(Observe request, RunResult result) {
-        var facts = start.filter(any -> request.beforeStart())
+        var facts = start.filter(_ -> request.beforeStart())
                 .map(it -> it.after(Stage.PEERS).facts());
         return reply(new Failed(result, facts));
     }

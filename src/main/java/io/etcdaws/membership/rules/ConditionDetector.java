@@ -101,7 +101,7 @@ public final class ConditionDetector {
         Problem problem = new Problem("a certificate in " + file + when, fixOfCertificate(file, hasExpired));
         Rank rank = hasExpired ? Rank.CAUSE : Rank.FAULT;
         return Optional.of(new Condition(Kind.CERTIFICATE_EXPIRES, Optional.empty(), problem, rank))
-                .filter(any -> expiry.isBefore(now.plus(TIME_TO_RENEW)));
+                .filter(_ -> expiry.isBefore(now.plus(TIME_TO_RENEW)));
     }
 
     private static Fix fixOfCertificate(String file, boolean hasExpired) {

@@ -140,8 +140,8 @@ public final class Decider {
                         .dataDirectory()
                         .cluster()
                         .filter(ofData -> !found.ids().contains(ofData))
-                        .map(other -> startWithOwnData("this group runs cluster "
-                                + found.ids().get(0)
+                        .map(_ -> startWithOwnData("this group runs cluster "
+                                + found.ids().getFirst()
                                 + ", but the data belongs to another cluster that is not known to be replaced"));
             case NO_QUORUM -> Optional.of(startWithOwnData("its cluster has no quorum until more members start"));
             case NO_RELIABLE_LIST -> Optional.of(startWithOwnData("no reliable member list was found"));
@@ -247,7 +247,7 @@ public final class Decider {
         return switch (found.kind()) {
             case QUORUM, NOTHING -> Optional.empty();
             case NO_QUORUM -> found.view().map(this::waitForMissingMembers);
-            case NO_RELIABLE_LIST -> Optional.of(waitForReliableList(found.ids().get(0)));
+            case NO_RELIABLE_LIST -> Optional.of(waitForReliableList(found.ids().getFirst()));
             case SEVERAL_WITH_QUORUM, SEVERAL_WITHOUT_QUORUM -> Optional.of(decideForSeveralClusters());
         };
     }

@@ -108,7 +108,7 @@ public record FormClusterRules(Observation observation, DecisionPolicy policy) {
                 .flatMap(FounderRules::findFounders)
                 .map(this::form)
                 .or(() -> founders()
-                        .filter(any -> !policy.bootstrap().overrulesTag())
+                        .filter(_ -> !policy.bootstrap().overrulesTag())
                         .map(it -> awaitAnnounced(it, obstacle)));
     }
 
@@ -138,7 +138,7 @@ public record FormClusterRules(Observation observation, DecisionPolicy policy) {
                     "on the nodes whose list is wrong, stop etcd, rename the directory member in its data directory, and start it again",
                     RULE.because("nodes are forming different clusters", evidence)));
         }
-        List<Member> members = forming.get(0).members();
+        List<Member> members = forming.getFirst().members();
         Predicate<Member> isOwn = member -> OwnMemberFinder.isAwaited(member, observation)
                 && founders().stream().allMatch(it -> it.mayStartAs(member));
         // A cluster that cannot form must not get into the tag.
@@ -159,7 +159,7 @@ public record FormClusterRules(Observation observation, DecisionPolicy policy) {
                     WAY_OUT_OF_FORMING,
                     RULE.because("too few of its initial members are still in the group", evidence)));
         }
-        ClusterId cluster = forming.get(0).cluster();
+        ClusterId cluster = forming.getFirst().cluster();
         return Optional.of(InitialClusterBuilder.tokenOf(cluster, members, observation, policy)
                 .filter(token -> !OperatorClusterTokenRules.mayBe(token, policy))
                 .or(() -> OperatorClusterTokenRules.applies(policy, tags().predecessor())

@@ -48,7 +48,7 @@ public record GroupTagRules(Observation observation, DecisionPolicy policy) {
     /** Returns the id under which the tag announces the cluster that this decision forms. */
     public Optional<ClusterId> foundedBy(Decision decision) {
         return announcement(decision)
-                .or(() -> announced().filter(any -> founds(decision)))
+                .or(() -> announced().filter(_ -> founds(decision)))
                 .map(tag -> ClusterId.parseHex(tag.cluster()));
     }
 
@@ -117,7 +117,7 @@ public record GroupTagRules(Observation observation, DecisionPolicy policy) {
                 .map(old ->
                         observation.tag().orElseGet(() -> ClusterTag.parse(old)).formingInstead(id, old))
                 .orElseGet(() -> ClusterTag.ofFounders(id));
-        return Optional.of(tag).filter(any -> announced().stream().noneMatch(it -> it.names(id)));
+        return Optional.of(tag).filter(_ -> announced().stream().noneMatch(it -> it.names(id)));
     }
 
     /** Returns the decision, or a refusal if it would form a cluster that the tag cannot announce. */

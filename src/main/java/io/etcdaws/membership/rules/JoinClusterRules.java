@@ -190,12 +190,12 @@ record JoinClusterRules(ClusterView view, Observation observation, DecisionPolic
 
     /** Periodic mode leaves that to the node whose turn it is. */
     private Optional<ChangeMembership> promoteReadyLearner() {
-        return learners().promoteFirstReady().filter(any -> !periodic());
+        return learners().promoteFirstReady().filter(_ -> !periodic());
     }
 
     /** Without periodic mode, nobody else removes a learner that keeps this node waiting. */
     private Optional<ChangeMembership> removeStuckLearner() {
-        return learners().removeFirstStuck(policy.membership().stableAfter()).filter(any -> !hasPeriodicMode());
+        return learners().removeFirstStuck(policy.membership().stableAfter()).filter(_ -> !hasPeriodicMode());
     }
 
     private LearnerRules learners() {
@@ -232,7 +232,7 @@ record JoinClusterRules(ClusterView view, Observation observation, DecisionPolic
         if (unusable.isEmpty() || unusable.size() != view.voters().size()) {
             return Optional.empty();
         }
-        UnusablePeerUrl first = unusable.get(0);
+        UnusablePeerUrl first = unusable.getFirst();
         return Optional.of(
                 Wait.forOthers("a correct peer URL of " + first.voter(), first.fix(policy), reason(first.describe())));
     }
@@ -330,8 +330,8 @@ record JoinClusterRules(ClusterView view, Observation observation, DecisionPolic
                 "room for another learner",
                 Fix.of("raise etcd's --max-learners on all members and on this node, which requires etcd 3.6")
                         .then(
-                                "if " + learners.get(0) + " is not needed, remove it instead",
-                                ExternalCommand.removeMember(learners.get(0).id())),
+                                "if " + learners.getFirst() + " is not needed, remove it instead",
+                                ExternalCommand.removeMember(learners.getFirst().id())),
                 reason("etcd accepts no further learner beside " + names));
     }
 

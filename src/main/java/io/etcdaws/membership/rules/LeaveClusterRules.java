@@ -246,7 +246,7 @@ record LeaveClusterRules(TerminationNotice notice, Observation observation, Deci
     }
 
     private Optional<String> guardDispute(ClusterView view) {
-        return observation.promotionCheck().whyOwnVoterStays(view).filter(any -> mayBeHeld());
+        return observation.promotionCheck().whyOwnVoterStays(view).filter(_ -> mayBeHeld());
     }
 
     private Optional<String> guardReboot(Member own, ClusterView view) {
@@ -295,7 +295,7 @@ record LeaveClusterRules(TerminationNotice notice, Observation observation, Deci
         String remark = ". The group is paused, but " + leaves() + ", which would cost the quorum";
         return observation
                 .pause()
-                .flatMap(any -> DeadMemberRemovalRules.removeFirst(
+                .flatMap(_ -> DeadMemberRemovalRules.removeFirst(
                         view.voters(), view, observation, policy, ruleFor(notice), remark));
     }
 
@@ -392,7 +392,7 @@ record LeaveClusterRules(TerminationNotice notice, Observation observation, Deci
         boolean isOverdue = observation.hasPassed(
                 periodic.replaceTimeout(), observation.process().lifecycle().noticedAt());
         Fix fix = SuspendedProcesses.blocking(observation.group())
-                .filter(any -> observation.group().lacksInstances())
+                .filter(_ -> observation.group().lacksInstances())
                 .map(SuspendedProcesses::toResume)
                 .orElse(isOverdue ? TO_GET_MEMBERS.then(TO_SHUT_DOWN) : TO_GET_MEMBERS);
         return TerminateHookHeartbeatRules.waitAndExtend(waitingFor, fix, reason(why), observation);

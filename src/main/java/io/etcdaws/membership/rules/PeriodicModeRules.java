@@ -36,7 +36,7 @@ public record PeriodicModeRules(
     static Optional<PeriodicModeRules> of(
             Member own, ClusterView view, Observation observation, DecisionPolicy policy) {
         return policy.periodic()
-                .filter(any -> observation.isSettled() && view.healthy(own))
+                .filter(_ -> observation.isSettled() && view.healthy(own))
                 .map(periodic -> new PeriodicModeRules(own, view, observation, policy, periodic));
     }
 

@@ -212,7 +212,7 @@ public final class RebuildMemberRules {
                 .or(() -> checkSpace(view))
                 .or(() -> checkOtherChanges(own, view))
                 .or(() -> PauseRules.protecting(own, view, observation)
-                        .map(pause -> new Problem("the group is paused", OperatorPause.TO_END)));
+                        .map(_ -> new Problem("the group is paused", OperatorPause.TO_END)));
     }
 
     private Optional<Problem> checkOtherVoters(Member own, ClusterView view) {
@@ -241,7 +241,7 @@ public final class RebuildMemberRules {
         return view.leader()
                 .filter(leader ->
                         flaw.outvoted().contains(leader) && flaw.outvoted().size() > 1)
-                .map(leader -> new Problem(
+                .map(_ -> new Problem(
                         "its new member could copy wrong data from the leader",
                         Fix.of("wait until periodic mode on the leader's node has transferred the leadership")));
     }

@@ -78,7 +78,7 @@ public record SecondClusterRules(Identity own, Observation observation) {
     public static Optional<ClusterId> toNote(StartFacts facts, Decision decision) {
         return facts.data()
                 .cluster()
-                .filter(any -> decision.reason().rule() == Rule.REFUSE_SECOND_CLUSTER && !wasRefused(facts.files()));
+                .filter(_ -> decision.reason().rule() == Rule.REFUSE_SECOND_CLUSTER && !wasRefused(facts.files()));
     }
 
     private static boolean wasRefused(ObservedFiles files) {
@@ -125,7 +125,7 @@ public record SecondClusterRules(Identity own, Observation observation) {
                 .identity()
                 .filter(own -> observation.tag().stream()
                         .noneMatch(tag -> tag.names(own.cluster()) || tag.replaces(own.cluster())))
-                .filter(own -> !overruled || BootstrapIdCalculator.areDefaults(observation.dataDirectory()))
+                .filter(_ -> !overruled || BootstrapIdCalculator.areDefaults(observation.dataDirectory()))
                 .map(own -> new SecondClusterRules(own, observation));
     }
 
@@ -170,7 +170,7 @@ public record SecondClusterRules(Identity own, Observation observation) {
                 .filter(tag -> tag.hasId() && !tag.forming())
                 .map(tag -> "but the group's tag names cluster " + tag.cluster() + ", whose members may only be down")
                 .or(() -> Optional.of("which an earlier run has refused as a second cluster")
-                        .filter(any -> wasRefused(observation.files())));
+                        .filter(_ -> wasRefused(observation.files())));
     }
 
     /** The first instance to boot may be the only one that AWS lists. */
@@ -216,7 +216,7 @@ public record SecondClusterRules(Identity own, Observation observation) {
     private Optional<String> formedAgainstDecision() {
         return configFile()
                 .filter(file -> file.firstStart() && BootstrapIdCalculator.isSoleFounder(own))
-                .map(file -> "etcd on this node has formed cluster " + own.cluster()
+                .map(_ -> "etcd on this node has formed cluster " + own.cluster()
                         + " alone, although the peers file lists other members");
     }
 

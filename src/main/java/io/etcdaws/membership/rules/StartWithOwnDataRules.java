@@ -86,14 +86,14 @@ public final class StartWithOwnDataRules {
         if (own.isEmpty() || own.stream().anyMatch(url -> url.differsOnlyInHost(policy.peerUrl(url.host())))) {
             return Optional.empty();
         }
-        PeerUrl configured = policy.peerUrl(own.get(0).host());
+        PeerUrl configured = policy.peerUrl(own.getFirst().host());
         Fix toChange = Fix.of(
                         "To change it, replace MEMBER_ID with the id of this member",
                         ExternalCommand.setPeerUrl(configured.toString()))
                 .then("then delete the peers file, and restart etcd");
         return Optional.of(
                 "etcd.peer-scheme and etcd.peer-port give the peer URL " + configured + ", but the peers file keeps "
-                        + own.get(0)
+                        + own.getFirst()
                         + ", because the other members may only know that one. " + toChange);
     }
 

@@ -113,7 +113,7 @@ public record Fix(List<Step> steps) {
     /** Tells programs where the last command runs. The text of its step must tell people. */
     public Fix at(Machine machine) {
         List<Step> all = new ArrayList<>(steps);
-        Step last = all.remove(all.size() - 1);
+        Step last = all.removeLast();
         all.add(new Step(last.wording(), last.command(), last.on(), machine));
         return new Fix(List.copyOf(all));
     }
@@ -146,7 +146,7 @@ public record Fix(List<Step> steps) {
 
     private Fix withFirstText(UnaryOperator<String> change) {
         List<Step> all = new ArrayList<>(steps);
-        Step first = steps.get(0);
+        Step first = steps.getFirst();
         all.set(0, new Step(first.wording().withBeginning(change), first.command(), first.on(), first.machine()));
         return new Fix(List.copyOf(all));
     }

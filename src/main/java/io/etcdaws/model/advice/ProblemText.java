@@ -126,7 +126,7 @@ public record ProblemText(List<Part> parts) {
 
     /** Changes the first part, which keeps its meaning. */
     ProblemText withBeginning(UnaryOperator<String> change) {
-        Part first = parts.isEmpty() ? new Plain("") : parts.get(0);
+        Part first = parts.isEmpty() ? new Plain("") : parts.getFirst();
         String text = change.apply(first.text());
         ProblemText rest = new ProblemText(parts.stream().skip(1).toList());
         if (first instanceof Rerun it) {

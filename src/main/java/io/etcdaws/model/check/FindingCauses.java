@@ -37,7 +37,7 @@ public final class FindingCauses {
 
     private record Row(Set<Kind> causes, Set<Kind> effects, BiPredicate<Finding, Finding> when) {
         Row(Set<Kind> causes, Set<Kind> effects) {
-            this(causes, effects, (cause, effect) -> true);
+            this(causes, effects, (_, _) -> true);
         }
     }
 
@@ -46,7 +46,7 @@ public final class FindingCauses {
             new Row(Set.of(Kind.RECOVERY_BEGINS), OUTAGES),
             new Row(Set.of(Kind.RECOVERY_WAITS), OUTAGES, FindingCauses::knowsBetterRestore),
             // An expired certificate makes healthy nodes look unreachable or lost.
-            new Row(Set.of(Kind.CERTIFICATE_EXPIRES), OUTAGES, (cause, effect) -> cause.rank() == Rank.CAUSE),
+            new Row(Set.of(Kind.CERTIFICATE_EXPIRES), OUTAGES, (cause, _) -> cause.rank() == Rank.CAUSE),
             new Row(Set.of(Kind.RESTORE_UNFINISHED), Set.of(Kind.NO_QUORUM, Kind.TAG_DIFFERS)),
             new Row(Set.of(Kind.ETCD_FAILS), Set.of(Kind.ETCD_EXITS, Kind.CLUSTER_LOST)),
             new Row(Set.of(Kind.ETCD_FAILS, Kind.ETCD_EXITS), Set.of(Kind.CLUSTER_DOWN, Kind.NO_CLUSTER)),

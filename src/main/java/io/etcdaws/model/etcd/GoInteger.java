@@ -24,7 +24,7 @@ public final class GoInteger {
                 }
             }
             return OptionalLong.empty();
-        } catch (NumberFormatException tooLarge) {
+        } catch (NumberFormatException _) {
             return OptionalLong.empty();
         }
     }

@@ -1,7 +1,6 @@
 package io.etcdaws.model.etcd;
 
 import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.util.Locale;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -38,14 +37,13 @@ public record HostAddress(String host) implements Comparable<HostAddress> {
     }
 
     private static String canonicalLiteral(String literal, String original) {
-        boolean ipv6 = literal.indexOf(':') >= 0;
-        if (!ipv6 && !IPV4.matcher(literal).matches()) {
+        // The JDK would also accept leading zeros, which other programs read as octal.
+        if (literal.indexOf(':') < 0 && !IPV4.matcher(literal).matches()) {
             throw new IllegalArgumentException("'" + original + "' is not an address");
         }
         try {
-            // Brackets make the JDK parse a literal instead of looking up a name.
-            return InetAddress.getByName(ipv6 ? "[" + literal + "]" : literal).getHostAddress();
-        } catch (UnknownHostException e) {
+            return InetAddress.ofLiteral(literal).getHostAddress();
+        } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException("'" + original + "' is not an address", e);
         }
     }

@@ -41,12 +41,12 @@ public record Member(MemberId id, String name, List<PeerUrl> peerUrls, List<Stri
     /** Its name, which is usually its instance's id; before its first start, its address. */
     @Override
     public String toString() {
-        return name.isEmpty() ? "the new member at " + peerUrls.get(0).host() : name;
+        return name.isEmpty() ? "the new member at " + peerUrls.getFirst().host() : name;
     }
 
     /** Its name with its id, peer URL and role, to recognize it in etcd's own logs and lists. */
     public String details() {
-        return (name.isEmpty() ? "new member" : name) + " (" + id + " at " + peerUrls.get(0)
+        return (name.isEmpty() ? "new member" : name) + " (" + id + " at " + peerUrls.getFirst()
                 + (learner ? ", learner" : "") + (started() ? "" : ", never started") + ")";
     }
 }

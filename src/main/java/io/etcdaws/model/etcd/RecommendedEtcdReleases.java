@@ -12,7 +12,7 @@ public final class RecommendedEtcdReleases {
     private RecommendedEtcdReleases() {}
 
     public static boolean include(String version) {
-        return EtcdVersion.isNewer(version, FIRST.get(FIRST.size() - 1))
+        return EtcdVersion.isNewer(version, FIRST.getLast())
                 || FIRST.stream()
                         .anyMatch(first -> EtcdVersion.parse(first).equals(EtcdVersion.parse(version))
                                 && !EtcdVersion.isNewer(first, version));

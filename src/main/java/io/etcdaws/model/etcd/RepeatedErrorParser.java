@@ -75,7 +75,7 @@ public final class RepeatedErrorParser {
             return time.find()
                     ? Optional.of(Instant.parse(time.group(1) + "T" + time.group(2) + "Z"))
                     : Optional.empty();
-        } catch (DateTimeParseException e) {
+        } catch (DateTimeParseException _) {
             return Optional.empty();
         }
     }

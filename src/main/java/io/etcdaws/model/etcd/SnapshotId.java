@@ -36,7 +36,7 @@ public record SnapshotId(ClusterId cluster, Instant at) {
             SnapshotId id =
                     new SnapshotId(ClusterId.parseHex(matcher.group(1)), TIME.parse(matcher.group(2), Instant::from));
             return id.toString().equals(text) ? Optional.of(id) : Optional.empty();
-        } catch (DateTimeParseException e) {
+        } catch (DateTimeParseException _) {
             return Optional.empty();
         }
     }

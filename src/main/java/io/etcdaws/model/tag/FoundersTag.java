@@ -38,7 +38,7 @@ public record FoundersTag(List<Founder> founders, Set<String> begun) {
     public FoundersTag {
         List<Founder> kept = new ArrayList<>(founders);
         while (text(kept).length() > LONGEST) {
-            kept.remove(kept.size() - 1);
+            kept.removeLast();
         }
         founders = List.copyOf(kept);
         begun = Set.copyOf(begun);
@@ -98,9 +98,9 @@ public record FoundersTag(List<Founder> founders, Set<String> begun) {
         String[] parts = word.split("=", 2);
         try {
             return InstanceId.fromName(parts[0])
-                    .filter(any -> parts.length == 2)
+                    .filter(_ -> parts.length == 2)
                     .map(id -> new Founder(id, HostAddress.parse(parts[1])));
-        } catch (IllegalArgumentException notAnAddress) {
+        } catch (IllegalArgumentException _) {
             return Optional.empty();
         }
     }

@@ -49,8 +49,8 @@ public record OperatorPause(Instant from, Instant until, String by, String reaso
                     Instant.parse(words[1]),
                     words[2],
                     words.length > 3 ? words[3] : "",
-                    seen.get(0).equals(from.toString()) ? seen.subList(1, seen.size()) : List.of()));
-        } catch (DateTimeParseException e) {
+                    seen.getFirst().equals(from.toString()) ? seen.subList(1, seen.size()) : List.of()));
+        } catch (DateTimeParseException _) {
             return Optional.empty();
         }
     }

@@ -69,7 +69,7 @@ record EtcdTlsCall(String answer, Set<String> signers, Optional<X509Certificate>
     private JsonObject json() {
         try {
             return JsonParser.parseString(answer) instanceof JsonObject object ? object : new JsonObject();
-        } catch (JsonParseException e) {
+        } catch (JsonParseException _) {
             return new JsonObject();
         }
     }

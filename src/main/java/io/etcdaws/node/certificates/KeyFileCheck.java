@@ -33,7 +33,7 @@ final class KeyFileCheck {
             Pem key = files.get(name.replaceFirst("_CERT_FILE$", "_KEY_FILE"));
             if (name.endsWith("_CERT_FILE")
                     && key != null
-                    && !Signatures.belongTogether(file.certificates().get(0), key.privateKey())) {
+                    && !Signatures.belongTogether(file.certificates().getFirst(), key.privateKey())) {
                 throw new CredentialsException("the key in " + key + " does not belong to the certificate in " + file);
             }
         }
@@ -59,14 +59,14 @@ final class KeyFileCheck {
         if (!block.find()) {
             // Java cannot read the form of PKCS#1, which etcd also accepts.
             return verifying.text().contains("END RSA PUBLIC KEY")
-                    || Signatures.belongTogether(verifying.certificates().get(0), key);
+                    || Signatures.belongTogether(verifying.certificates().getFirst(), key);
         }
         try {
             X509EncodedKeySpec encoded =
                     new X509EncodedKeySpec(Base64.getMimeDecoder().decode(block.group(1)));
             return Signatures.belongTogether(
                     KeyFactory.getInstance(key.getAlgorithm()).generatePublic(encoded), key);
-        } catch (GeneralSecurityException | IllegalArgumentException e) {
+        } catch (GeneralSecurityException | IllegalArgumentException _) {
             return false;
         }
     }

@@ -109,7 +109,7 @@ record PkiDirectory(Machine machine) {
 
     private void putBack(List<PkiFile> replaced, Machine staged) throws IOException {
         while (!replaced.isEmpty()) {
-            PkiFile last = replaced.get(replaced.size() - 1);
+            PkiFile last = replaced.getLast();
             Path old = staged.path(last.name() + OLD);
             if (Files.exists(old, LinkOption.NOFOLLOW_LINKS)) {
                 rename(old, last);

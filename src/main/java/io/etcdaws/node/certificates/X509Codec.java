@@ -65,7 +65,7 @@ public final class X509Codec {
     static List<X509Certificate> certificates(String text) {
         try {
             return new Pem(Path.of(""), text).certificates();
-        } catch (CredentialsException e) {
+        } catch (CredentialsException _) {
             return List.of();
         }
     }
@@ -79,7 +79,7 @@ public final class X509Codec {
     public static Optional<PrivateKey> key(String text) {
         try {
             return Optional.of(new Pem(Path.of(""), text).privateKey());
-        } catch (CredentialsException e) {
+        } catch (CredentialsException _) {
             return Optional.empty();
         }
     }
@@ -141,7 +141,7 @@ public final class X509Codec {
         try {
             certificate.verify(signer.getPublicKey());
             return true;
-        } catch (GeneralSecurityException e) {
+        } catch (GeneralSecurityException _) {
             return false;
         }
     }
@@ -192,7 +192,7 @@ public final class X509Codec {
                     .flatMap(Collection::stream)
                     .filter(name -> name.get(0).equals(kind))
                     .map(name -> String.valueOf(name.get(1)));
-        } catch (CertificateParsingException e) {
+        } catch (CertificateParsingException _) {
             return Stream.empty();
         }
     }

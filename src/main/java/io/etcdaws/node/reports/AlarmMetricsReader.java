@@ -52,7 +52,7 @@ record AlarmMetricsReader(Path etcdSettings, Path peersFile) {
             return EnvironmentFile.read(file).assignments().stream()
                     .filter(it -> it.name().equals(variable))
                     .map(EnvironmentFile.Assignment::value)
-                    .reduce((earlier, later) -> later);
+                    .reduce((_, later) -> later);
         } catch (ConfigurationException e) {
             if (!Files.notExists(file)) {
                 warnings.accept("warning: HasLeader may be wrong without " + file + ": " + e.getMessage());

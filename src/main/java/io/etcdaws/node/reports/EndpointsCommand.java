@@ -156,7 +156,7 @@ public final class EndpointsCommand implements MutatingCommand<EndpointsCommand.
         PeersFileMembers members;
         try {
             members = PeersFileMembers.in(SizeLimitedReader.readText(Path.of(file), SizeLimitedReader.MIB));
-        } catch (NoSuchFileException e) {
+        } catch (NoSuchFileException _) {
             throw failed("found no peers file at " + file
                     + ". If it is elsewhere, add --file FILE. If this machine has none, add --group NAME");
         } catch (IOException e) {
@@ -176,7 +176,7 @@ public final class EndpointsCommand implements MutatingCommand<EndpointsCommand.
     private static boolean contains(SymlinkSafeFile file, String text) {
         try {
             return file.read().equals(Optional.of(text));
-        } catch (IOException e) {
+        } catch (IOException _) {
             return false; // It may still be possible to replace it.
         }
     }

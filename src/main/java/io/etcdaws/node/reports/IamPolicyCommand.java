@@ -147,7 +147,7 @@ public final class IamPolicyCommand implements ReadOnlyCommand {
         statement
                 .conditions()
                 .forEach(it -> byOperator
-                        .computeIfAbsent(it.operator(), any -> new LinkedHashMap<>())
+                        .computeIfAbsent(it.operator(), _ -> new LinkedHashMap<>())
                         .put(it.key(), textOrList(it.values())));
         if (!byOperator.isEmpty()) {
             fields.put("Condition", byOperator);
@@ -156,6 +156,6 @@ public final class IamPolicyCommand implements ReadOnlyCommand {
     }
 
     private static Object textOrList(List<String> texts) {
-        return texts.size() == 1 ? texts.get(0) : texts;
+        return texts.size() == 1 ? texts.getFirst() : texts;
     }
 }

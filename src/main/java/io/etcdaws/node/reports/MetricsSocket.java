@@ -75,7 +75,7 @@ final class MetricsSocket implements Closeable {
                     answerInTime(connection);
                 }
             }
-        } catch (IOException e) {
+        } catch (IOException _) {
             // The socket is closed. The launcher reports that each minute.
         } finally {
             ended.complete(true);

@@ -140,7 +140,7 @@ record CloudFormationSignaler(SetupHost host, SetupOptions options) {
     }
 
     private Optional<String> copyOfLog() {
-        return options.auditLog().flatMap(first -> options.setting(SettingsFiles.AUDIT_LOG_COPY));
+        return options.auditLog().flatMap(_ -> options.setting(SettingsFiles.AUDIT_LOG_COPY));
     }
 
     private void log(String group, String line) {

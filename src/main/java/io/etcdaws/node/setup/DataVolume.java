@@ -120,7 +120,7 @@ record DataVolume(SetupHost host) {
                     + ": " + (blank.isEmpty() ? "none" : String.join(" ", blank))
                     + ". Choose one with --data-device DEVICE");
         }
-        return blank.get(0);
+        return blank.getFirst();
     }
 
     private List<DiskFormattingRules.Device> devices() throws IOException {
@@ -148,7 +148,7 @@ record DataVolume(SetupHost host) {
                     return DiskFormattingRules.isBlank(blkid, blocks, true);
                 }
             }
-        } catch (IOException e) {
+        } catch (IOException _) {
             return DiskFormattingRules.isBlank(blkid, blocks, true);
         }
         return DiskFormattingRules.isBlank(blkid, blocks, false);

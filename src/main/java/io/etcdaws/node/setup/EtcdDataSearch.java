@@ -40,7 +40,7 @@ public record EtcdDataSearch(SetupHost host) {
     private static List<Member> membersIn(Path file) {
         try (DatabaseFile database = new DatabaseFile(file)) {
             return database.members();
-        } catch (IOException e) {
+        } catch (IOException _) {
             return List.of(); // The present settings count instead.
         }
     }

@@ -57,7 +57,7 @@ public record InstalledSettings(SetupHost host) {
         Optional<String> directory =
                 changes.dataDirectories().stream().filter(search::hasMember).findFirst();
         StoredMemberFacts data =
-                search.read(directory.orElse(changes.dataDirectories().get(0)));
+                search.read(directory.orElse(changes.dataDirectories().getFirst()));
         if (directory.isPresent() || new DataVolume(host).isUnmounted()) {
             SetupHost.refuse(changes.whyFatal(data));
             SetupHost.refuse(changes.whyBackupIsChanged(options, "--set ").map(ProblemText::unchanged));
@@ -74,7 +74,7 @@ public record InstalledSettings(SetupHost host) {
         Map<String, String> variables = new HashMap<>();
         try {
             EnvironmentFile.parse("", text).assignments().forEach(it -> variables.put(it.name(), it.value()));
-        } catch (ConfigurationException e) {
+        } catch (ConfigurationException _) {
             text.lines().filter(line -> !line.equals(text)).forEach(line -> variables.putAll(variables(line)));
         }
         variables.values().removeIf(String::isEmpty);

@@ -36,7 +36,7 @@ public record RunningEtcd(SetupHost host, long process) {
     public boolean runs(Path program) throws IOException {
         try {
             return Files.mismatch(host.path("/proc/" + process + "/exe"), program) < 0;
-        } catch (NoSuchFileException | AccessDeniedException e) {
+        } catch (NoSuchFileException | AccessDeniedException _) {
             return false;
         }
     }
@@ -56,7 +56,7 @@ public record RunningEtcd(SetupHost host, long process) {
     static Optional<EtcdVersion> version(SetupHost host, TlsMode tls, String field) {
         try {
             return versionIn(host.cloud().etcdVersions(tls), "\"" + field + "\": ?\"");
-        } catch (IOException e) {
+        } catch (IOException _) {
             return Optional.empty();
         }
     }
@@ -75,7 +75,7 @@ public record RunningEtcd(SetupHost host, long process) {
                 }
             }
             return Optional.empty();
-        } catch (IOException | DirectoryIteratorException e) {
+        } catch (IOException | DirectoryIteratorException _) {
             return Optional.empty(); // etcd does not run.
         }
     }
@@ -83,7 +83,7 @@ public record RunningEtcd(SetupHost host, long process) {
     private static Optional<String> targetOf(Path descriptor) {
         try {
             return Optional.of(Files.readSymbolicLink(descriptor).toString());
-        } catch (IOException e) {
+        } catch (IOException _) {
             return Optional.empty(); // etcd has just closed it.
         }
     }

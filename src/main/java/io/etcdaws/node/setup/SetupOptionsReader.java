@@ -46,7 +46,7 @@ public final class SetupOptionsReader {
                     .orElseThrow(() -> SetupHost.failure("etcd-aws setup has not run on this machine yet"))
                     .lines()
                     .forEach(words::add);
-        } catch (AccessDeniedException e) {
+        } catch (AccessDeniedException _) {
             throw SetupHost.failure("run this as root");
         }
         if (file.equals(FirstReleaseMigration.OPTIONS)) {

@@ -92,7 +92,7 @@ public final class SetupStepBuilder {
         options.setting("ETCD_AWS_BOOTSTRAP_RESTORE_FROM")
                 .filter(source -> !source.isBlank() && options.starts() && !options.isProxy())
                 .ifPresent(source -> changes.add(new SetupStep(
-                        "restore " + source + " if the group has never had a cluster", undoLog -> restoreIfNew())));
+                        "restore " + source + " if the group has never had a cluster", _ -> restoreIfNew())));
         changes.add(new SetupStep(
                 plan.changes().unusedCopies().stream()
                         .map(original -> "delete " + KeyCopies.copyOf(original) + " when it is no longer in use")
@@ -102,7 +102,7 @@ public final class SetupStepBuilder {
         options.signal()
                 .ifPresent(signal -> changes.add(new SetupStep(
                         "signal " + signal + " when this node is ready",
-                        undoLog -> new CloudFormationSignaler(host, options).succeedWhenReady())));
+                        _ -> new CloudFormationSignaler(host, options).succeedWhenReady())));
         return changes;
     }
 

@@ -26,7 +26,7 @@ record UnusedKeyCopyRemover(SetupHost host) {
                         originals.stream().map(KeyCopies::copyOf))
                 .collect(Collectors.joining("\n"));
         try (Stream<Path> files =
-                Files.find(directory, Integer.MAX_VALUE, (file, attributes) -> attributes.isRegularFile())) {
+                Files.find(directory, Integer.MAX_VALUE, (_, attributes) -> attributes.isRegularFile())) {
             return files.map(file -> "/" + directory.relativize(file))
                     .filter(original -> !KeyCopies.namesCopy(used, original))
                     .sorted()
@@ -76,7 +76,7 @@ record UnusedKeyCopyRemover(SetupHost host) {
         try {
             return Optional.of(
                     new String(Files.readAllBytes(host.path("/proc/" + process + "/environ")), StandardCharsets.UTF_8));
-        } catch (IOException e) {
+        } catch (IOException _) {
             return Optional.empty();
         }
     }

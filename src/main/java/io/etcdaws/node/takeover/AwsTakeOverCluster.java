@@ -120,7 +120,7 @@ public final class AwsTakeOverCluster implements TakeOverCluster {
 
     @Override
     public void unlock() {
-        held.ifPresent(lock -> Threads.await(client.unlock(own(), lock).handle((done, failure) -> lock)));
+        held.ifPresent(lock -> Threads.await(client.unlock(own(), lock).handle((_, _) -> lock)));
         held = Optional.empty();
     }
 

@@ -142,7 +142,7 @@ public record TakeOver(SetupRun run, List<String> given, Connector clusters) {
             if (unit.isOn()) {
                 TakeOverCluster cluster = clusters.connect(new InstalledSettings(host()).ofEtcdAws());
                 take(
-                        List.of(new SetupStep("wait until the member is back", any -> unit.complete(cluster))),
+                        List.of(new SetupStep("wait until the member is back", _ -> unit.complete(cluster))),
                         unit,
                         cluster,
                         undoLog);

@@ -41,12 +41,12 @@ record TakeOverSteps(SetupHost host, TakeOverPlan plan, UnitSwitch unit) {
         UnmanagedEtcd etcd = plan.etcd();
         TakeOverPreflight preflight = plan.preflight();
         List<SetupStep> changes = new ArrayList<>();
-        changes.add(new SetupStep(List.of(), undoLog -> unit.record().write(host)));
+        changes.add(new SetupStep(List.of(), _ -> unit.record().write(host)));
         if (preflight.group().clusterTag().isEmpty()) {
             ClusterTag tag = ClusterTag.of(preflight.own().cluster());
             changes.add(new SetupStep(
                     "tag the group " + preflight.group().name() + " with cluster " + tag,
-                    undoLog -> plan.cluster().tag(preflight.group().name(), tag)));
+                    _ -> plan.cluster().tag(preflight.group().name(), tag)));
         }
         plan.files().forEach(file -> changes.add(writing(file)));
         List<String> originals = plan.setup().changes().copies();
@@ -54,20 +54,19 @@ record TakeOverSteps(SetupHost host, TakeOverPlan plan, UnitSwitch unit) {
             KeyCopier copier = new KeyCopier(host.machine());
             changes.add(new SetupStep(
                     KeyCopies.describe(originals),
-                    undoLog -> copier.write(copier.outdated(plan.setup().options()))));
+                    _ -> copier.write(copier.outdated(plan.setup().options()))));
         }
         etcd.links()
                 .forEach((link, file) -> changes.add(new SetupStep(
-                        "link " + link + " to " + file,
-                        undoLog -> host.machine().link(link, file))));
+                        "link " + link + " to " + file, _ -> host.machine().link(link, file))));
         String memberFile = unit.record().memberFile();
         changes.add(new SetupStep(
                 "write " + memberFile,
-                undoLog -> new SymlinkSafeFile(host.path(memberFile))
+                _ -> new SymlinkSafeFile(host.path(memberFile))
                         .replace(SettingsFiles.withVariables(TakenOverUnit.ofMember(preflight.member())))));
         boolean isRoot = etcd.isRoot();
         if (isRoot) {
-            changes.add(new SetupStep("give the data to the user etcd", undoLog -> giveDataToEtcd()));
+            changes.add(new SetupStep("give the data to the user etcd", _ -> giveDataToEtcd()));
         }
         changes.add(new SetupStep(
                 "save a snapshot in "
@@ -75,29 +74,28 @@ record TakeOverSteps(SetupHost host, TakeOverPlan plan, UnitSwitch unit) {
                                 .options()
                                 .setting("ETCD_AWS_SNAPSHOT_LOCATION")
                                 .orElse(NodePaths.STATE)),
-                undoLog -> saveSnapshot()));
-        changes.add(new SetupStep(List.of(), undoLog -> enableUnit()));
-        changes.add(new SetupStep("stop " + etcd.unit() + " when all members are healthy", undoLog -> stopInTurn()));
+                _ -> saveSnapshot()));
+        changes.add(new SetupStep(List.of(), _ -> enableUnit()));
+        changes.add(new SetupStep("stop " + etcd.unit() + " when all members are healthy", _ -> stopInTurn()));
         if (isRoot) {
-            changes.add(new SetupStep(List.of(), undoLog -> giveDataToEtcd())); // Root may have added files.
+            changes.add(new SetupStep(List.of(), _ -> giveDataToEtcd())); // Root may have added files.
         }
         plan.setup().changes().files().stream()
                 .filter(file -> file.path().equals(TakenOverUnit.SWITCH))
                 .forEach(file -> changes.add(writing(file)));
         if (unit.masksOldUnit()) {
             changes.add(new SetupStep(
-                    "mask " + etcd.unit() + ", which conflicts with " + SystemdUnits.ETCD,
-                    undoLog -> unit.maskOldUnit()));
+                    "mask " + etcd.unit() + ", which conflicts with " + SystemdUnits.ETCD, _ -> unit.maskOldUnit()));
         }
         changes.add(new SetupStep(
                 "start etcd with the new settings, and wait until the member is back",
-                undoLog -> unit.complete(plan.cluster())));
+                _ -> unit.complete(plan.cluster())));
         return changes;
     }
 
     private SetupStep writing(SetupPlan.File file) {
         return new SetupStep(
-                "write " + file.path(), undoLog -> host.machine().put(file.path(), file.content(), file.access()));
+                "write " + file.path(), _ -> host.machine().put(file.path(), file.content(), file.access()));
     }
 
     /** An old unit that runs as root can still use it. Other files in the data directory keep their owner. */

@@ -57,7 +57,7 @@ record UnmanagedEtcd(SetupHost host, long process, String unit) {
                     Fix.of("start etcd, and run this again"));
         }
         long main = host.systemd().etcdProcess();
-        long process = found.contains(main) ? main : found.get(0);
+        long process = found.contains(main) ? main : found.getFirst();
         String groups = Files.readString(host.path("/proc/" + process + "/cgroup"));
         if (!Files.isSameFile(
                 host.path("/proc/" + process + "/root"), host.machine().root())) {
@@ -107,7 +107,7 @@ record UnmanagedEtcd(SetupHost host, long process, String unit) {
 
     /** The path with which the unit has started the program. It may be a link, which an upgrade changes. */
     String programOfUnit() throws IOException {
-        String word = files().commandLine().get(0);
+        String word = files().commandLine().getFirst();
         Stream<String> directories = word.contains("/")
                 ? Stream.of(workingDirectory())
                 : Stream.of(environment().getOrDefault("PATH", "").split(":"));

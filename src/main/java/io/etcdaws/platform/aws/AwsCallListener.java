@@ -3,7 +3,7 @@ package io.etcdaws.platform.aws;
 /** Is notified of every call of the AWS API, on any thread. */
 @FunctionalInterface
 public interface AwsCallListener {
-    AwsCallListener NONE = (action, outcome) -> {};
+    AwsCallListener NONE = (_, _) -> {};
 
     /**
      * A call has ended.

@@ -72,7 +72,7 @@ public final class AwsGroupActions implements GroupActions {
         String text = tags.stream().map(it -> it.key() + "=" + it.value()).collect(Collectors.joining(" and "));
         return autoScaling
                 .call(node, "autoscaling:CreateOrUpdateTags", client -> client.createOrUpdateTags(it -> it.tags(tags)))
-                .thenApply(done -> "tagged group " + group + " with " + text);
+                .thenApply(_ -> "tagged group " + group + " with " + text);
     }
 
     @Override
@@ -129,17 +129,14 @@ public final class AwsGroupActions implements GroupActions {
 
     /** AWS uses one error code for many errors, so only the message shows that there is no lifecycle action. */
     private static CompletionStage<Boolean> wasActive(CompletionStage<? extends AwsResponse> call) {
-        return call.thenAccept(RegionalAwsClient::verify)
-                .thenApply(verified -> true)
-                .exceptionally(failure -> {
-                    AwsErrorDetails error =
-                            failure.getCause() instanceof AwsServiceException it ? it.awsErrorDetails() : null;
-                    if (error != null
-                            && "ValidationError".equals(error.errorCode())
-                            && String.valueOf(error.errorMessage()).startsWith("No active Lifecycle Action found")) {
-                        return false;
-                    }
-                    throw new CompletionException(failure.getCause());
-                });
+        return call.thenAccept(RegionalAwsClient::verify).thenApply(_ -> true).exceptionally(failure -> {
+            AwsErrorDetails error = failure.getCause() instanceof AwsServiceException it ? it.awsErrorDetails() : null;
+            if (error != null
+                    && "ValidationError".equals(error.errorCode())
+                    && String.valueOf(error.errorMessage()).startsWith("No active Lifecycle Action found")) {
+                return false;
+            }
+            throw new CompletionException(failure.getCause());
+        });
     }
 }

@@ -66,7 +66,7 @@ record Ec2InstanceParser(software.amazon.awssdk.services.ec2.model.Instance desc
             return (state().terminal() || state() == InstanceState.STOPPED) && time.find()
                     ? Optional.of(Instant.parse(time.group(1) + "T" + time.group(2) + "Z"))
                     : Optional.empty();
-        } catch (DateTimeParseException e) {
+        } catch (DateTimeParseException _) {
             return Optional.empty();
         }
     }
@@ -126,7 +126,7 @@ record Ec2InstanceParser(software.amazon.awssdk.services.ec2.model.Instance desc
     static Optional<HostAddress> parse(@Nullable String text) {
         try {
             return Optional.ofNullable(text).map(HostAddress::parse);
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             return Optional.empty();
         }
     }

@@ -109,7 +109,7 @@ record GroupSearch(
                 throw notFound("there is no auto scaling group '" + name + "' in this account in region "
                         + node.region() + ". Check the name and the region");
             }
-            return groups.get(0);
+            return groups.getFirst();
         });
     }
 
@@ -125,7 +125,7 @@ record GroupSearch(
                     DESCRIBE_GROUPS + ": " + groups.size() + " auto scaling groups have a tag with the value '" + value
                             + "': " + names + ". Set PROXY_ASG to the name of one, and remove ASG_BY_TAG");
         }
-        return groups.get(0);
+        return groups.getFirst();
     }
 
     private AwsCallException notIn(String where) {
@@ -177,7 +177,7 @@ record GroupSearch(
                 .toList();
         Map<String, String> tags = group.tags().stream()
                 .filter(it -> it.value() != null && !it.value().isBlank())
-                .collect(Collectors.toMap(TagDescription::key, TagDescription::value, (first, second) -> first));
+                .collect(Collectors.toMap(TagDescription::key, TagDescription::value, (first, _) -> first));
         Optional<ClusterTag> tag =
                 Optional.ofNullable(tags.get(settings.group().clusterTagKey())).map(ClusterTag::parse);
         return new ScalingGroup(

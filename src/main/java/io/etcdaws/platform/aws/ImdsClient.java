@@ -194,7 +194,7 @@ public final class ImdsClient implements InstanceMetadata {
         requireForm(IDENTITY, region, REGION_FORM, "a region");
         try {
             return new LocalNode(new InstanceId(id), address, region, required(IDENTITY, document, "availabilityZone"));
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             throw unusable(IDENTITY, id, "an instance id");
         }
     }
@@ -202,7 +202,7 @@ public final class ImdsClient implements InstanceMetadata {
     private JsonObject document(String path, String body) {
         try {
             return JsonParser.parseString(body).getAsJsonObject();
-        } catch (JsonParseException | IllegalStateException e) {
+        } catch (JsonParseException | IllegalStateException _) {
             throw unusable(path, body, "a JSON document");
         }
     }

@@ -46,7 +46,7 @@ final class InstanceWeights {
                 .distinct()
                 .toList();
         CompletionStage<?> described = unknown.isEmpty() ? completedFuture(types) : describe(unknown, node);
-        return described.handle((done, failure) -> {
+        return described.handle((_, failure) -> {
             if (failure != null) {
                 logOnce(AwsCallException.from(DESCRIBE_TYPES, failure).getMessage(), unit);
             }

@@ -18,7 +18,7 @@ public record OffInstanceMetadata(String region) implements InstanceMetadata {
         try {
             return Optional.of(new OffInstanceMetadata(settings.region()
                     .orElseGet(() -> new AwsProfileRegionProvider().getRegion().id())));
-        } catch (SdkClientException e) {
+        } catch (SdkClientException _) {
             return Optional.empty();
         }
     }

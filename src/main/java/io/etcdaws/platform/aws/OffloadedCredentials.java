@@ -91,7 +91,7 @@ final class OffloadedCredentials implements IdentityProvider<AwsCredentialsIdent
             source = fresh;
             close(old);
             return found;
-        } catch (RuntimeException e) {
+        } catch (RuntimeException _) {
             close(fresh);
             return old.resolveCredentials();
         }

@@ -74,7 +74,7 @@ public final class PekkoSdkHttpClient implements SdkAsyncHttpClient {
                     handler.onHeaders(toSdk(response.head()));
                     handler.onStream(SdkPublisher.fromIterable(response.body().getByteBuffers()));
                 })
-                .whenComplete((done, failure) -> {
+                .whenComplete((_, failure) -> {
                     if (failure != null) {
                         handler.onError(AwsCallException.causeOf(failure));
                     }

@@ -72,9 +72,9 @@ public final class CommandLineParser {
             result = new CommandLine(spec).setExpandAtFiles(false).parseArgs(arguments.toArray(String[]::new));
         } catch (UnmatchedArgumentException e) {
             throw new UsageException(new UnknownWordExplainer(commands, command)
-                    .explain(firstLine(e.getUnmatched().get(0))));
+                    .explain(firstLine(e.getUnmatched().getFirst())));
         } catch (MissingParameterException e) {
-            throw new UsageException(((OptionSpec) e.getMissing().get(0)).longestName() + " requires a value");
+            throw new UsageException(((OptionSpec) e.getMissing().getFirst()).longestName() + " requires a value");
         } catch (ParameterException e) {
             throw new UsageException(firstLine(String.valueOf(e.getMessage())));
         }

@@ -63,7 +63,7 @@ public record CommandTree(Command root, Supplier<List<Topic>> topics) {
             }
             named = child;
         }
-        return words.get(0).equals(EtcdAwsCommand.PROGRAM) && hasDryRun(named)
+        return words.getFirst().equals(EtcdAwsCommand.PROGRAM) && hasDryRun(named)
                 ? EtcdAwsCommand.asDryRun(advised)
                 : advised;
     }

@@ -15,7 +15,7 @@ public final class InterruptionAdvice {
     public void withdraw() {
         try {
             Runtime.getRuntime().removeShutdownHook(hook);
-        } catch (IllegalStateException e) {
+        } catch (IllegalStateException _) {
             // The process is ending already.
         }
     }

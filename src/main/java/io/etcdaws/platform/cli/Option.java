@@ -21,7 +21,7 @@ public record Option<T>(
         Optional<String> withoutValue,
         boolean isConsent) {
     public static Option<Boolean> flag(String name, String description) {
-        return of(name, "", text -> true, description);
+        return of(name, "", _ -> true, description);
     }
 
     public static Option<String> text(String name, String label, String description) {

@@ -30,7 +30,7 @@ public record ParsedCommandLine(Command command, List<Given> given, List<String>
     public <T> Optional<T> value(Option<T> option) {
         return given.stream()
                 .filter(it -> it.name().equals(option.name()))
-                .reduce((earlier, later) -> later)
+                .reduce((_, later) -> later)
                 .map(it -> option.parser().apply(it.value()));
     }
 

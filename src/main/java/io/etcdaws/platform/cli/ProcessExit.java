@@ -43,7 +43,7 @@ public final class ProcessExit {
                 () -> {
                     try {
                         Threads.sleep(time);
-                    } catch (CancellationException e) {
+                    } catch (CancellationException _) {
                         return;
                     }
                     action.run();

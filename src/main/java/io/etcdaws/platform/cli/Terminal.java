@@ -26,7 +26,7 @@ public record Terminal(InputStream input, PrintStream results, PrintStream error
     private static boolean isWatched() {
         try {
             return Path.of("/proc/self/fd/2").toRealPath().toString().matches("/dev/(pts/|tty).*");
-        } catch (IOException e) {
+        } catch (IOException _) {
             return false;
         }
     }
@@ -41,7 +41,7 @@ public record Terminal(InputStream input, PrintStream results, PrintStream error
         try {
             return Optional.ofNullable(
                     new BufferedReader(new InputStreamReader(input, StandardCharsets.UTF_8)).readLine());
-        } catch (IOException e) {
+        } catch (IOException _) {
             return Optional.empty();
         }
     }

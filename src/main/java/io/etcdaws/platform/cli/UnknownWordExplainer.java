@@ -99,7 +99,7 @@ record UnknownWordExplainer(CommandTree commands, Command command) {
                     || value instanceof UserTime
                     || value instanceof Long
                     || value instanceof OutputFormat;
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             return false;
         }
     }

@@ -51,7 +51,7 @@ final class ConfigurationFile {
             return config;
         } catch (ConfigException e) {
             throw refusal(String.valueOf(e.getMessage()));
-        } catch (StackOverflowError e) {
+        } catch (StackOverflowError _) {
             throw tooDeep();
         }
     }

@@ -43,7 +43,7 @@ public final class Durations {
                             ? Optional.of(Duration.parse(spelling))
                             : sum(spelling))
                     .filter(it -> !it.isZero() && !it.isNegative());
-        } catch (ArithmeticException | DateTimeException e) {
+        } catch (ArithmeticException | DateTimeException _) {
             return Optional.empty();
         }
     }

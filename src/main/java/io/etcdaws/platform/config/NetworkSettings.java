@@ -48,7 +48,7 @@ record NetworkSettings(Map<String, String> environment, Properties properties) {
         try {
             int port = port(property(scheme + ".proxyPort").orElse(null), defaultPort);
             return new ProxyServer(HostAddress.parse(host), port, login, scheme + ".proxyHost");
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             throw new ConfigurationException(
                     "the Java property " + scheme + ".proxyHost must be a host name or an address, and " + scheme
                             + ".proxyPort a port from 1 to 65535");
@@ -68,7 +68,7 @@ record NetworkSettings(Map<String, String> environment, Properties properties) {
                     .map(user -> new Login(decode(user), decode(url.group("password"))));
             return new ProxyServer(
                     HostAddress.parse(url.group("host")), port(url.group("port"), 80), login, variable.getKey());
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             throw new ConfigurationException(EnvironmentVariables.origin(variable.getKey())
                     + " must be a URL such as http://proxy.example:3128 or http://USER:PASSWORD@proxy.example:3128, with %25"
                     + " for a percent sign. Proxies with https:// or socks5:// are not supported");
@@ -104,7 +104,7 @@ record NetworkSettings(Map<String, String> environment, Properties properties) {
                 .map(entry -> {
                     try {
                         return parser.apply(entry);
-                    } catch (IllegalArgumentException e) {
+                    } catch (IllegalArgumentException _) {
                         throw new ConfigurationException(
                                 origin + " contains '" + entry
                                         + "': must be a host name, an address or a CIDR block, such as .example.com or 10.0.0.0/8");

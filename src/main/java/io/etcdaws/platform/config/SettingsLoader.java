@@ -178,7 +178,7 @@ record SettingsLoader(SettingsReader reader, NetworkSettings network) {
                 scheme("etcd.client-scheme"),
                 scheme("etcd.peer-scheme"),
                 reader.port("etcd.client-port"),
-                reader.optionalText("etcd.client-http-port").map(given -> reader.port("etcd.client-http-port")),
+                reader.optionalText("etcd.client-http-port").map(_ -> reader.port("etcd.client-http-port")),
                 reader.port("etcd.peer-port"),
                 reader.choice("etcd.api", EtcdSettings.ApiChoice.class),
                 new EtcdSettings.Tls(

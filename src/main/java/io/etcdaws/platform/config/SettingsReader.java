@@ -86,7 +86,7 @@ public record SettingsReader(Config given, Config merged, Set<String> warnings) 
         return optional(
                 key,
                 ShellWordSplitter::split,
-                words -> !words.isEmpty() && !words.get(0).isEmpty(),
+                words -> !words.isEmpty() && !words.getFirst().isEmpty(),
                 allowed);
     }
 
@@ -150,7 +150,7 @@ public record SettingsReader(Config given, Config merged, Set<String> warnings) 
 
     Optional<Path> optionalPath(String key) {
         requireEncodable(key);
-        Optional<Path> path = optional(key, Path::of, it -> true, "a path");
+        Optional<Path> path = optional(key, Path::of, _ -> true, "a path");
         if (!isFromEtcd(key) && path.filter(UserPathCheck::looksMistyped).isPresent()) {
             throw invalid(key, "a plain path, without ~, $, quotes, control characters or a comment");
         }
@@ -162,8 +162,7 @@ public record SettingsReader(Config given, Config merged, Set<String> warnings) 
     }
 
     Optional<Path> readableFile(String key) {
-        return optional(
-                key, text -> path(key), it -> Files.isRegularFile(it) && Files.isReadable(it), "a readable file");
+        return optional(key, _ -> path(key), it -> Files.isRegularFile(it) && Files.isReadable(it), "a readable file");
     }
 
     /** The certificates in a PEM file; none if the key is not set. */
@@ -228,8 +227,8 @@ public record SettingsReader(Config given, Config merged, Set<String> warnings) 
     private <T> Optional<T> optional(String key, Function<String, T> parser, Predicate<T> valid, String allowed) {
         try {
             Optional<T> value = optionalText(key).map(parser);
-            return value.map(it -> require(key, value.filter(valid), allowed));
-        } catch (IllegalArgumentException e) {
+            return value.map(_ -> require(key, value.filter(valid), allowed));
+        } catch (IllegalArgumentException _) {
             throw invalid(key, allowed);
         }
     }

@@ -60,7 +60,7 @@ public final class SnapshotLocations {
                     && location.getAuthority() == null
                     && location.getPath() != null;
             return ofBucket || ofDirectory ? Optional.of(location) : Optional.empty();
-        } catch (URISyntaxException | InvalidPathException e) {
+        } catch (URISyntaxException | InvalidPathException _) {
             return Optional.empty();
         }
     }

@@ -123,7 +123,7 @@ final class TimeParser {
         Matcher ago = AGO.matcher(typed);
         return ago.matches()
                 ? Optional.of(before(ago.replaceFirst("$1$2")))
-                : Durations.parseAnyLength(typed).map(any -> before(typed));
+                : Durations.parseAnyLength(typed).map(_ -> before(typed));
     }
 
     private Instant before(String duration) {
@@ -217,6 +217,6 @@ final class TimeParser {
             throw new DateTimeException(
                     "the clocks of " + zone + " change at that time, so add an offset such as +01:00");
         }
-        return time.toInstant(offsets.get(0));
+        return time.toInstant(offsets.getFirst());
     }
 }

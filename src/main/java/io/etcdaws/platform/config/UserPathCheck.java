@@ -29,7 +29,7 @@ public final class UserPathCheck {
         try {
             Path unused = Path.of(text.replace('\0', ' '));
             return true;
-        } catch (InvalidPathException e) {
+        } catch (InvalidPathException _) {
             return false;
         }
     }

@@ -51,7 +51,7 @@ final class BboltTreeWriter {
 
     /** Adds all entries of a leaf that the file has already. */
     void addLeaf(ByteBuffer firstKey, long page) throws IOException {
-        pass(0, levels.get(0));
+        pass(0, levels.getFirst());
         add(1, Element.ofChild(firstKey, page));
     }
 
@@ -73,13 +73,13 @@ final class BboltTreeWriter {
             pass(level, levels.get(level));
         }
         List<Element> top = levels.get(level);
-        return level > 0 && top.size() == 1 ? top.get(0).child() : write(level, top);
+        return level > 0 && top.size() == 1 ? top.getFirst().child() : write(level, top);
     }
 
     /** Moves the elements into a page, and passes that page to the level above. */
     private void pass(int level, List<Element> elements) throws IOException {
         if (!elements.isEmpty()) {
-            Element page = Element.ofChild(elements.get(0).key(), write(level, elements));
+            Element page = Element.ofChild(elements.getFirst().key(), write(level, elements));
             elements.clear();
             add(level + 1, page);
         }

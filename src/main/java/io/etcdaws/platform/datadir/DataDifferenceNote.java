@@ -29,7 +29,7 @@ public record DataDifferenceNote(Path member) {
         try {
             Files.readAttributes(path(), BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
             return new SafetyCheckResult.Failed<>(path());
-        } catch (NoSuchFileException e) {
+        } catch (NoSuchFileException _) {
             return new SafetyCheckResult.Passed<>();
         } catch (IOException e) {
             return new SafetyCheckResult.CouldNotRun<>(FileErrors.problem(e));

@@ -52,7 +52,7 @@ public final class DataFiles {
             return disk.getTotalSpace() > 0
                     ? Optional.of(new FreeDiskSpace(free, disk.equals(diskOf(log))))
                     : Optional.empty();
-        } catch (IOException e) {
+        } catch (IOException _) {
             return Optional.empty();
         }
     }
@@ -145,7 +145,7 @@ public final class DataFiles {
         List<Path> files = new ArrayList<>();
         try (DirectoryStream<Path> matching = Files.newDirectoryStream(snapshots, pattern)) {
             matching.forEach(files::add);
-        } catch (NoSuchFileException e) {
+        } catch (NoSuchFileException _) {
             // etcd creates the directory again.
         } catch (DirectoryIteratorException e) {
             throw e.getCause();

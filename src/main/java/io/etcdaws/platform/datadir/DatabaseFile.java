@@ -93,7 +93,7 @@ public final class DatabaseFile implements Closeable {
     /** The revision that etcd has when it starts with this file. A compaction may have removed the last change. */
     public long revision() throws IOException {
         LongAccumulator highest = new LongAccumulator(Math::max, FIRST_REVISION);
-        visit("key", true, (key, value) -> {
+        visit("key", true, (key, _) -> {
             highest.accumulate(key.getLong(0));
             return false;
         });
@@ -192,7 +192,7 @@ public final class DatabaseFile implements Closeable {
                     texts(json, "peerURLs").stream().map(PeerUrl::parse).toList(),
                     texts(json, "clientURLs"),
                     json.has("isLearner") && json.get("isLearner").getAsBoolean());
-        } catch (JsonParseException | IllegalArgumentException | IllegalStateException e) {
+        } catch (JsonParseException | IllegalArgumentException | IllegalStateException _) {
             throw damaged(file);
         }
     }
@@ -245,7 +245,7 @@ public final class DatabaseFile implements Closeable {
                 }
                 walk(page, false, 0, (key, value) -> !key.equals(wanted) || !found.add(value));
             }
-        } catch (IndexOutOfBoundsException e) {
+        } catch (IndexOutOfBoundsException _) {
             throw damaged(file);
         }
         return found.stream().findFirst();
@@ -260,7 +260,7 @@ public final class DatabaseFile implements Closeable {
                     all.put(StandardCharsets.ISO_8859_1.decode(name).toString(), header);
                     return true;
                 });
-            } catch (IndexOutOfBoundsException e) {
+            } catch (IndexOutOfBoundsException _) {
                 throw damaged(file);
             }
             buckets = all;
@@ -277,7 +277,7 @@ public final class DatabaseFile implements Closeable {
             } else {
                 visitor.visit(new Leaf(0, ByteBuffer.allocate(0), Optional.empty(), entries -> visit(bucket, entries)));
             }
-        } catch (IndexOutOfBoundsException e) {
+        } catch (IndexOutOfBoundsException _) {
             throw damaged(file);
         }
     }
@@ -339,7 +339,7 @@ public final class DatabaseFile implements Closeable {
     public long bytesInUse(String bucket, Visitor visitor) throws IOException {
         ByteBuffer wanted = StandardCharsets.ISO_8859_1.encode(bucket);
         long before = bytesRead;
-        visitBuckets(false, name -> Optional.of(name.equals(wanted) ? visitor : (key, value) -> true));
+        visitBuckets(false, name -> Optional.of(name.equals(wanted) ? visitor : (_, _) -> true));
         return META_PAGES * meta.pageBytes() + bytesRead - before;
     }
 
@@ -352,7 +352,7 @@ public final class DatabaseFile implements Closeable {
                 }
                 return true;
             });
-        } catch (IndexOutOfBoundsException e) {
+        } catch (IndexOutOfBoundsException _) {
             throw damaged(file);
         }
     }

@@ -24,7 +24,7 @@ final class EbsVolumeFinder {
                             .strip())
                     .filter(serial -> serial.matches("vol-?[0-9a-f]+"))
                     .map(serial -> serial.replaceFirst("vol-?", "vol-"));
-        } catch (NoSuchFileException e) {
+        } catch (NoSuchFileException _) {
             return Optional.empty();
         }
     }

@@ -98,11 +98,11 @@ public final class EtcdData implements RestoreTargetData {
                 return found(Content.HOLDS_DATA, Optional.empty());
             }
             return FailedFirstStartData.isAllIn(member) ? foundNothing() : found(Content.WITHOUT_LOG, Optional.empty());
-        } catch (NoSuchFileException e) {
+        } catch (NoSuchFileException _) {
             return missing();
-        } catch (NotDirectoryException e) {
+        } catch (NotDirectoryException _) {
             return unknown("is not a directory. Set etcd.data-dir to the one that etcd uses");
-        } catch (AccessDeniedException e) {
+        } catch (AccessDeniedException _) {
             return unknown("is not readable. Run etcd-aws as root or as the user of etcd");
         } catch (IOException e) {
             return unknown("cannot be read: " + FileErrors.describe(e));
@@ -145,7 +145,7 @@ public final class EtcdData implements RestoreTargetData {
     private DataDirectory withNote(DataDirectory data) {
         try {
             return DataOwnerNote.read(readNote(), data);
-        } catch (AccessDeniedException e) {
+        } catch (AccessDeniedException _) {
             return data.withUnreadableNote("is not readable for the user " + ProcessUser.name());
         } catch (IOException e) {
             return data.withUnreadableNote("cannot be read (" + FileErrors.describe(e) + ")");
@@ -155,7 +155,7 @@ public final class EtcdData implements RestoreTargetData {
     private String readNote() throws IOException {
         try {
             return SizeLimitedReader.readText(path.resolve(DataOwnerNote.FILE), LARGEST_NOTE_BYTES);
-        } catch (NoSuchFileException e) {
+        } catch (NoSuchFileException _) {
             return "";
         }
     }
@@ -211,7 +211,7 @@ public final class EtcdData implements RestoreTargetData {
                 // Like the peers file, it must never be incomplete, and be readable for etcd's user if root writes it.
                 new SymlinkSafeFile(path.resolve(DataOwnerNote.FILE)).replace(note);
             }
-        } catch (IOException e) {
+        } catch (IOException _) {
             // Without a note, etcd-aws asks the peers before the next start.
         }
     }
@@ -250,7 +250,7 @@ public final class EtcdData implements RestoreTargetData {
     public Set<String> optionsOfEtcd() {
         try {
             return EtcdProcess.options(log);
-        } catch (IOException e) {
+        } catch (IOException _) {
             return Set.of();
         }
     }
@@ -259,7 +259,7 @@ public final class EtcdData implements RestoreTargetData {
     public List<Socket> listenersOfEtcd() {
         try {
             return EtcdProcess.listeners(log);
-        } catch (IOException e) {
+        } catch (IOException _) {
             return List.of();
         }
     }
@@ -281,7 +281,7 @@ public final class EtcdData implements RestoreTargetData {
                             file.toString().endsWith(".snap") && file.toFile().length() > 0)
                     .max(Comparator.naturalOrder());
             return latest.isPresent() && contains(latest.get(), "\"Path\":\"/1/");
-        } catch (NoSuchFileException e) {
+        } catch (NoSuchFileException _) {
             return false;
         }
     }

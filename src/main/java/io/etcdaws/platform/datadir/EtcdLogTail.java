@@ -41,7 +41,7 @@ public record EtcdLogTail(Optional<Path> file) {
     private List<String> read(int lines, int bytes) {
         try {
             return file.isPresent() ? endOf(file.get(), bytes) : fromJournal(lines);
-        } catch (IOException e) {
+        } catch (IOException _) {
             return List.of();
         }
     }

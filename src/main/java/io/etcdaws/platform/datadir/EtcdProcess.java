@@ -91,7 +91,7 @@ final class EtcdProcess {
                     return true;
                 }
             }
-        } catch (IOException | DirectoryIteratorException e) {
+        } catch (IOException | DirectoryIteratorException _) {
             // Another user's process, or one that has just exited.
         }
         return false;
@@ -102,7 +102,7 @@ final class EtcdProcess {
             return Files.readSymbolicLink(descriptor).startsWith(log)
                     && Files.readString(process.resolve("fdinfo").resolve(descriptor.getFileName()))
                             .contains("lock:");
-        } catch (NoSuchFileException e) {
+        } catch (NoSuchFileException _) {
             return false; // The process has just closed it.
         }
     }

@@ -68,7 +68,7 @@ final class EtcdScriptResolver {
     private static boolean isScript(Path program) {
         try (InputStream content = Files.newInputStream(program)) {
             return content.read() == '#' && content.read() == '!';
-        } catch (IOException e) {
+        } catch (IOException _) {
             return false; // A script that cannot be read cannot run either.
         }
     }
@@ -130,7 +130,7 @@ final class EtcdScriptResolver {
         try {
             return process.openFiles().contains(pipe.toString())
                     && process.commandLine().contains(option());
-        } catch (IOException e) {
+        } catch (IOException _) {
             return false; // The process has just exited.
         }
     }

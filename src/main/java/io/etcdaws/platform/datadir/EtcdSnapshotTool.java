@@ -73,7 +73,7 @@ public record EtcdSnapshotTool(Path program, Runner runner) {
     private static Optional<String> versionOf(Path etcdctl) {
         try {
             return EtcdVersion.printedIn(new EtcdSnapshotTool(etcdctl, Duration.ofSeconds(30)).run(List.of("version")));
-        } catch (IOException e) {
+        } catch (IOException _) {
             return Optional.empty();
         }
     }
@@ -107,9 +107,9 @@ public record EtcdSnapshotTool(Path program, Runner runner) {
 
     private static boolean hasInvalidPage(Path database) throws IOException {
         try (DatabaseFile file = new DatabaseFile(database)) {
-            file.bytesInUse("key", (key, value) -> true);
+            file.bytesInUse("key", (_, _) -> true);
             return false;
-        } catch (DamagedSnapshotException e) {
+        } catch (DamagedSnapshotException _) {
             return true;
         }
     }

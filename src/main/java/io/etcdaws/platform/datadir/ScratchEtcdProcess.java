@@ -101,7 +101,7 @@ public final class ScratchEtcdProcess implements AutoCloseable {
         throw new LocalResourceException(
                 "cannot create a directory for the sockets of a scratch etcd: "
                         + failures.stream().map(Problem::text).collect(Collectors.joining("; ")),
-                failures.get(0).fix());
+                failures.getFirst().fix());
     }
 
     /** etcd creates the sockets in its working directory. */
@@ -132,7 +132,7 @@ public final class ScratchEtcdProcess implements AutoCloseable {
     private static void preferAsVictim(Process process) {
         try {
             Files.writeString(Path.of("/proc/" + process.pid() + "/oom_score_adj"), "1000");
-        } catch (IOException e) {
+        } catch (IOException _) {
             // It has ended already, or this is not Linux.
         }
     }
@@ -189,7 +189,7 @@ public final class ScratchEtcdProcess implements AutoCloseable {
     public boolean holds(DatabaseCondition condition) {
         try (DatabaseFile file = new DatabaseFile(database)) {
             return condition.holds(file) && file.isCurrent();
-        } catch (IOException e) {
+        } catch (IOException _) {
             return false; // etcd is writing it.
         }
     }

@@ -47,7 +47,7 @@ final class ToolErrorExtractor {
         if (logged.find()) {
             reason = logged.group(1) + (logged.group(2) == null ? "" : ": " + logged.group(2));
         } else {
-            reason = printed.find() ? printed.group(1) : output.lines().reduce("no output", (earlier, later) -> later);
+            reason = printed.find() ? printed.group(1) : output.lines().reduce("no output", (_, later) -> later);
         }
         return reason.substring(0, Math.min(LONGEST, reason.length())).strip();
     }

@@ -31,7 +31,7 @@ public record UnusedDataDirectory(EtcdData data) {
                 DurableFiles.createDirectories(
                         directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
             }
-        } catch (IOException e) {
+        } catch (IOException _) {
             // etcd creates it.
         }
         data.claim(instance);
@@ -61,7 +61,7 @@ public record UnusedDataDirectory(EtcdData data) {
         }
         try {
             return Long.toString(Files.getLastModifiedTime(nearest).to(TimeUnit.NANOSECONDS));
-        } catch (IOException e) {
+        } catch (IOException _) {
             return UNREADABLE;
         }
     }

@@ -83,10 +83,10 @@ record WalIdReader(List<Path> files) {
         if (files.isEmpty()) {
             return false;
         }
-        try (FileChannel channel = FileChannel.open(files.get(0), StandardOpenOption.READ);
+        try (FileChannel channel = FileChannel.open(files.getFirst(), StandardOpenOption.READ);
                 FileLock lock = channel.tryLock(0, Long.MAX_VALUE, true)) {
             return lock == null;
-        } catch (OverlappingFileLockException e) {
+        } catch (OverlappingFileLockException _) {
             return true;
         }
     }
@@ -94,7 +94,7 @@ record WalIdReader(List<Path> files) {
     private static Optional<Identity> identity(Path file) {
         try {
             return identity(headOf(file));
-        } catch (IOException e) {
+        } catch (IOException _) {
             return Optional.empty();
         }
     }
@@ -113,7 +113,7 @@ record WalIdReader(List<Path> files) {
             return type == METADATA && member != 0 && cluster != 0
                     ? Optional.of(new Identity(new MemberId(member), new ClusterId(cluster)))
                     : Optional.empty();
-        } catch (RuntimeException e) {
+        } catch (RuntimeException _) {
             return Optional.empty();
         }
     }

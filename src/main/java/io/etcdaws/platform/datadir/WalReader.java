@@ -99,7 +99,7 @@ final class WalReader {
                 report(record[EtcdFieldNumbers.RECORD_TYPE], content, start, offset + before, length - before);
             }
             return crc == stored;
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             return false;
         }
     }

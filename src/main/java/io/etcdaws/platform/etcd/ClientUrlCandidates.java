@@ -27,7 +27,7 @@ public final class ClientUrlCandidates {
     private static boolean isAt(HostAddress host, String clientUrl) {
         try {
             return PeerUrl.parse(clientUrl).host().equals(host);
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             return false;
         }
     }

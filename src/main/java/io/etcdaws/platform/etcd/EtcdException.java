@@ -102,7 +102,7 @@ public final class EtcdException extends RuntimeException {
             if (answer instanceof AutoCloseable stream) {
                 stream.close();
             }
-        } catch (Exception e) {
+        } catch (Exception _) {
             // Nobody waits for it any more.
         }
     }

@@ -29,7 +29,7 @@ public final class AbandonedFiles {
             if (Files.getLastModifiedTime(file).toInstant().isBefore(time)) {
                 Files.delete(file);
             }
-        } catch (NoSuchFileException e) {
+        } catch (NoSuchFileException _) {
             // Its writer has just finished, or another process has deleted it.
         }
     }

@@ -67,7 +67,7 @@ public final class AtomicFile {
         try {
             AbandonedFiles.delete(
                     directory, prefixFor(target), Threads.wallClock().minus(Duration.ofHours(1)));
-        } catch (IOException e) {
+        } catch (IOException _) {
             // The next write tries again.
         }
     }

@@ -90,7 +90,7 @@ public record SymlinkSafeFile(Path path) {
                 throw new IOException("root cannot use files safely on this system. Run the command as another user");
             }
             return below(secure, real.iterator(), use);
-        } catch (NotDirectoryException e) {
+        } catch (NotDirectoryException _) {
             throw new FileSystemException(real.toString(), null, "Not a directory");
         }
     }

@@ -35,7 +35,7 @@ public record AddressChooser(ActorSystem<?> system, Duration timeout) {
 
     /** The preferred address if none accepts a connection, so that the real connection reports why. */
     public CompletionStage<InetAddress> choose(List<InetAddress> all, int port) {
-        InetAddress preferred = all.get(0);
+        InetAddress preferred = all.getFirst();
         if (all.size() == 1) {
             return CompletableFuture.completedFuture(preferred);
         }
@@ -46,7 +46,7 @@ public record AddressChooser(ActorSystem<?> system, Duration timeout) {
 
     /** A machine that cannot reach one family should not wait for each address of that family. */
     private static List<InetAddress> withOtherFamilySecond(List<InetAddress> all) {
-        InetAddress preferred = all.get(0);
+        InetAddress preferred = all.getFirst();
         Stream<InetAddress> other = all.stream()
                 .filter(it -> (it instanceof Inet6Address) != (preferred instanceof Inet6Address))
                 .limit(1);
@@ -60,11 +60,11 @@ public record AddressChooser(ActorSystem<?> system, Duration timeout) {
         if (left.isEmpty() || winner.isDone()) {
             return CompletableFuture.allOf();
         }
-        CompletableFuture<Boolean> first = tryToWin(winner, left.get(0), port);
+        CompletableFuture<Boolean> first = tryToWin(winner, left.getFirst(), port);
         CompletableFuture<Boolean> firstInTime = first.copy();
         system.scheduler().scheduleOnce(HEAD_START, () -> firstInTime.complete(false), system.executionContext());
         return CompletableFuture.allOf(
-                first, firstInTime.thenCompose(any -> race(winner, left.subList(1, left.size()), port)));
+                first, firstInTime.thenCompose(_ -> race(winner, left.subList(1, left.size()), port)));
     }
 
     /** Opens a connection and closes it at once. The result says whether it was accepted. */
@@ -81,7 +81,7 @@ public record AddressChooser(ActorSystem<?> system, Duration timeout) {
                 .run(system);
         return running.second()
                 .handleAsync(
-                        (connected, failure) -> {
+                        (_, failure) -> {
                             running.first().complete(Optional.empty());
                             if (failure == null) {
                                 winner.complete(address);

@@ -38,8 +38,7 @@ public final class AnswerLimits {
                         body.getContentType(),
                         body.getDataBytes()
                                 .limit(MOST_PIECES)
-                                .mapError(
-                                        StreamLimitReachedException.class, any -> new Exceeded(MOST_PIECES, "pieces")));
+                                .mapError(StreamLimitReachedException.class, _ -> new Exceeded(MOST_PIECES, "pieces")));
     }
 
     /** Counts the signs that can begin a value of JSON, or an element or attribute of XML. Neither parser has such a limit. */

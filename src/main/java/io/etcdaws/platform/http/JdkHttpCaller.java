@@ -51,7 +51,7 @@ public final class JdkHttpCaller {
         return Threads.start("page", () -> send(url, Optional.empty(), Optional.empty(), Optional.empty(), reader))
                 .result()
                 .orTimeout(TIME_FOR_PAGE.toMillis(), TimeUnit.MILLISECONDS)
-                .handle((answer, failure) -> Optional.ofNullable(answer)
+                .handle((answer, _) -> Optional.ofNullable(answer)
                         .filter(it -> it.status() == HttpURLConnection.HTTP_OK)
                         .map(Answer::body));
     }

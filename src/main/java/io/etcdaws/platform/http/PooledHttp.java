@@ -118,7 +118,6 @@ public final class PooledHttp {
         Supplier<Duration> elapsed = Threads.stopwatch();
         CompletionStage<HttpResponse> head =
                 http.singleRequest(sent, tls, pools.computeIfAbsent(route, this::poolSettings), log);
-        // Without an executor, Java 17 starts a thread for each request on small machines.
         CompletionStage<Response> whole = head.thenComposeAsync(
                         it -> readBody(it, limit, elapsed), system.executionContext())
                 .thenApply(response -> route.proxyReadsRequests() ? notFromProxy(response) : response)
@@ -128,7 +127,7 @@ public final class PooledHttp {
                 // The timeout must not skip the steps above: an unread body would block its connection.
                 .copy()
                 .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
-                .thenCompose(any -> whole)
+                .thenCompose(_ -> whole)
                 .handle((response, failure) -> {
                     TIMES.debug("{} {}: {}", request.method().name(), uri, failure == null ? "answered" : failure);
                     if (failure != null) {

@@ -56,7 +56,7 @@ final class TcpConnector extends ClientTransport {
         }
         Executor executor = system.dispatcher();
         // The pool uses this flow for all its connections, and each must look the name up again.
-        return Flow.fromMaterializer((materializer, attributes) -> Flow.completionStageFlow(
+        return Flow.fromMaterializer((_, _) -> Flow.completionStageFlow(
                         addresses.choose(next.host(), nextPort).thenApply(it -> through.apply(it.getHostAddress()))))
                 .mapMaterializedValue(
                         nested -> nested.thenComposeAsync(it -> it, executor).thenComposeAsync(it -> it, executor));

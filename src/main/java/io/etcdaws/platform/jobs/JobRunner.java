@@ -104,8 +104,8 @@ public final class JobRunner<P extends JobDependencies, S, C extends JobContext>
     public Receive<Command> createReceive() {
         return newReceiveBuilder()
                 .onMessage(RoundEnded.class, round -> supervised(() -> onRoundEnded(round)))
-                .onMessage(Wake.class, wake -> supervised(() -> proceed(false, false)))
-                .onMessage(WorkEnded.class, ended -> supervised(this::onWorkEnded))
+                .onMessage(Wake.class, _ -> supervised(() -> proceed(false, false)))
+                .onMessage(WorkEnded.class, _ -> supervised(this::onWorkEnded))
                 .onMessage(DeadlinePassed.class, passed -> supervised(() -> onDeadlinePassed(passed.deadline())))
                 .onMessage(Configure.class, configure -> supervised(() -> onConfigure(configure)))
                 .onMessage(Stop.class, this::onStop)
@@ -188,7 +188,7 @@ public final class JobRunner<P extends JobDependencies, S, C extends JobContext>
         stalled = false;
         failedAt = MonotonicTime.LONG_AGO;
         timers.startSingleTimer(DeadlinePassed.class, new DeadlinePassed(due.deadline()), due.deadline());
-        getContext().pipeToSelf(task.result(), (outcome, cause) -> new WorkEnded());
+        getContext().pipeToSelf(task.result(), (_, _) -> new WorkEnded());
     }
 
     /** Cancels the work. No other work begins until it has ended, so threads that ignore the interrupt do not pile up. */
@@ -257,7 +257,7 @@ public final class JobRunner<P extends JobDependencies, S, C extends JobContext>
         CompletionStage<?> ended = cancelled
                 .map(Threads.Task::result)
                 .orElseGet(() -> CompletableFuture.completedFuture(UnaryOperator.identity()));
-        ended.whenComplete((outcome, cause) -> Threads.start("retire-" + name, () -> {
+        ended.whenComplete((_, _) -> Threads.start("retire-" + name, () -> {
             try {
                 last.ifPresent(occasion -> finish(old, occasion));
             } catch (CompletionException e) {

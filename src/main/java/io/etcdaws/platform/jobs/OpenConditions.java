@@ -50,7 +50,7 @@ public final class OpenConditions {
 
     /** For a command that prints them itself. */
     public static OpenConditions unlogged() {
-        return new OpenConditions(NOPLogger.NOP_LOGGER, any -> Optional.empty());
+        return new OpenConditions(NOPLogger.NOP_LOGGER, _ -> Optional.empty());
     }
 
     /** The one to begin with comes first. One that another one explains refers to it, in place of its own fix. */

@@ -20,7 +20,7 @@ public final class AtExit {
     static {
         try {
             Runtime.getRuntime().addShutdownHook(new Thread(AtExit::closeAll, "at-exit"));
-        } catch (IllegalStateException e) {
+        } catch (IllegalStateException _) {
             begun = true;
         }
     }

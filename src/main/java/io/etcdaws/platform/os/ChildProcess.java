@@ -53,7 +53,7 @@ public final class ChildProcess implements Closeable {
     private volatile Duration grace = TIME_TO_CLEAN_UP;
 
     private ChildProcess(ProcessBuilder command) throws IOException {
-        name = command.command().get(0);
+        name = command.command().getFirst();
         process = command.start();
         process.getOutputStream().close();
     }
@@ -83,7 +83,7 @@ public final class ChildProcess implements Closeable {
         try {
             Process guard = new ProcessBuilder("/bin/sh", "-c", GUARD, String.valueOf(process.pid())).start();
             var unused = process.onExit().thenRun(guard::destroyForcibly);
-        } catch (IOException e) {
+        } catch (IOException _) {
             // A container may have no shell. Its processes end with it.
         }
         return this;
@@ -123,7 +123,7 @@ public final class ChildProcess implements Closeable {
                 }
                 try {
                     process.waitFor(bytes > 0 ? 0 : POLL.toMillis(), TimeUnit.MILLISECONDS);
-                } catch (InterruptedException e) {
+                } catch (InterruptedException _) {
                     Thread.currentThread().interrupt();
                 }
             }

@@ -50,7 +50,7 @@ public record ProcessFiles(Path directory) {
             for (Path descriptor : descriptors.toList()) {
                 try {
                     targets.add(Files.readSymbolicLink(descriptor).toString());
-                } catch (NoSuchFileException e) {
+                } catch (NoSuchFileException _) {
                     // The process has just closed it.
                 }
             }

@@ -30,7 +30,7 @@ public final class ProcessUser {
                     .map(line -> line.split("\\s+", -1)[1])
                     .findFirst()
                     .orElse(UNKNOWN);
-        } catch (IOException e) {
+        } catch (IOException _) {
             return UNKNOWN;
         }
     }

@@ -28,7 +28,7 @@ public final class Retry {
     /** The limit counts from now, and includes the time of the attempts. */
     public static Retry within(Duration limit, Duration pause) {
         Supplier<Duration> elapsed = Threads.stopwatch();
-        return new Retry(attempts -> elapsed.get().compareTo(limit) < 0 ? Optional.of(pause) : Optional.empty());
+        return new Retry(_ -> elapsed.get().compareTo(limit) < 0 ? Optional.of(pause) : Optional.empty());
     }
 
     /** Allows one attempt more than there are pauses. */

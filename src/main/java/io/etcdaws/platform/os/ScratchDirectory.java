@@ -60,7 +60,7 @@ public final class ScratchDirectory implements Closeable {
 
     /** Frees the space that killed processes have left there. It writes nothing unless there is such a directory. */
     public static void deleteAbandoned(Path parent) throws IOException {
-        String[] found = parent.toFile().list((any, name) -> name.startsWith(PREFIX));
+        String[] found = parent.toFile().list((_, name) -> name.startsWith(PREFIX));
         if (found != null && found.length > 0 && Files.isWritable(parent)) {
             in(parent).close();
         }
@@ -89,7 +89,7 @@ public final class ScratchDirectory implements Closeable {
                     }
                 }
             }
-        } catch (IOException | OverlappingFileLockException e) {
+        } catch (IOException | OverlappingFileLockException _) {
             // Another thread or process is deleting it, or the next one tries again.
         }
     }
@@ -113,7 +113,7 @@ public final class ScratchDirectory implements Closeable {
     private void deleteTop() throws IOException {
         try {
             deleteTree(top);
-        } catch (DirectoryNotEmptyException e) {
+        } catch (DirectoryNotEmptyException _) {
             // Another process has just created the lock again, to test it. It gets that lock, and deletes the rest.
         }
     }
@@ -125,7 +125,7 @@ public final class ScratchDirectory implements Closeable {
                 for (Path child : children) {
                     deleteTree(child);
                 }
-            } catch (NoSuchFileException e) {
+            } catch (NoSuchFileException _) {
                 // Another process has just deleted it.
             }
         }

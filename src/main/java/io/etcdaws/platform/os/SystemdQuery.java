@@ -25,7 +25,7 @@ public final class SystemdQuery {
             return Optional.of(ChildProcess.run(new ProcessBuilder(command), limit, "Check systemd"))
                     .filter(ended -> ended.exitCode() == 0)
                     .map(ChildProcess.Ended::output);
-        } catch (IOException e) {
+        } catch (IOException _) {
             return Optional.empty();
         }
     }

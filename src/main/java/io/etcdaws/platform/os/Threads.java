@@ -91,7 +91,7 @@ public final class Threads {
         try {
             SCHEDULER.get().await(future, limit);
             return future.isDone();
-        } catch (InterruptedException e) {
+        } catch (InterruptedException _) {
             throw cancelled();
         }
     }
@@ -168,7 +168,7 @@ public final class Threads {
             }
             try {
                 future.get(TimeUnit.NANOSECONDS.convert(limit), TimeUnit.NANOSECONDS);
-            } catch (ExecutionException | CancellationException | TimeoutException e) {
+            } catch (ExecutionException | CancellationException | TimeoutException _) {
                 // The caller reads the outcome from the future.
             }
         }

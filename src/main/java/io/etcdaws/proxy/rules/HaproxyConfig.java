@@ -82,7 +82,7 @@ public record HaproxyConfig(int clientPort, int httpPort, boolean tls, boolean h
 
     private String checks(List<ProxyDestination> destinations) {
         return Stream.of(HaproxyHealthCheck.values())
-                .map(check -> check.section(security()) + servers(destinations, httpPort, any -> 1))
+                .map(check -> check.section(security()) + servers(destinations, httpPort, _ -> 1))
                 .collect(Collectors.joining("\n"));
     }
 
@@ -103,7 +103,7 @@ public record HaproxyConfig(int clientPort, int httpPort, boolean tls, boolean h
                   use-server %[req.hdr(slot)] if TRUE
                   default-server SECURITY
                 """.replace("ONLY_CHECKS", ONLY_CHECKS).replace(" SECURITY", security())
-                + servers(destinations, httpPort, any -> 0);
+                + servers(destinations, httpPort, _ -> 0);
     }
 
     private static String verdicts() {

@@ -63,8 +63,8 @@ public record HaproxyServerSlot(
                 .toList();
         Map<String, Map<String, Row>> bySlot = new LinkedHashMap<>();
         for (List<String> line : lines) {
-            Row row = new Row(lines.get(0), line);
-            bySlot.computeIfAbsent(row.get("svname"), any -> new HashMap<>()).put(row.get("# pxname"), row);
+            Row row = new Row(lines.getFirst(), line);
+            bySlot.computeIfAbsent(row.get("svname"), _ -> new HashMap<>()).put(row.get("# pxname"), row);
         }
         List<HaproxyServerSlot> slots = new ArrayList<>();
         for (Map<String, Row> byBackend : bySlot.values()) {

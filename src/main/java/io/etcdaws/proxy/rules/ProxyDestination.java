@@ -56,7 +56,7 @@ public record ProxyDestination(String name, HostAddress address, Optional<String
         return Stream.of(
                         seen.addressOf(member, view.id()),
                         seen.instanceOf(member).flatMap(Instance::address),
-                        Optional.of(member.peerUrls().get(0).host()))
+                        Optional.of(member.peerUrls().getFirst().host()))
                 .flatMap(Optional::stream)
                 .filter(address -> !address.isName())
                 .findFirst()

@@ -42,7 +42,7 @@ public final class BackgroundIo {
                         .thenApply(body -> Optional.of(body.getData().utf8String()))
                         .thenApply(body -> response.status().isSuccess() ? body : Optional.<String>empty()))
                 .toCompletableFuture()
-                .exceptionally(failure -> Optional.empty())
+                .exceptionally(_ -> Optional.empty())
                 .completeOnTimeout(Optional.empty(), limit.toMillis(), TimeUnit.MILLISECONDS);
     }
 }

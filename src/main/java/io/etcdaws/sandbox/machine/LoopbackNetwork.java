@@ -58,7 +58,7 @@ public record LoopbackNetwork(String prefix, ServerSocket claim) {
                 return Optional.of(new LoopbackNetwork(prefix, claim));
             }
             claim.close();
-        } catch (IOException e) {
+        } catch (IOException _) {
             // Another sandbox has it.
         }
         return Optional.empty();
@@ -72,7 +72,7 @@ public record LoopbackNetwork(String prefix, ServerSocket claim) {
     private static boolean canListen(String address, int port) {
         try (ServerSocket socket = listen(address, port)) {
             return socket.isBound();
-        } catch (IOException e) {
+        } catch (IOException _) {
             return false;
         }
     }

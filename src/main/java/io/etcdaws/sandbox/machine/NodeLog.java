@@ -25,7 +25,7 @@ final class NodeLog {
             String whole = text.substring(0, text.lastIndexOf('\n') + 1);
             bytesRead += whole.getBytes(StandardCharsets.UTF_8).length;
             return whole.lines().toList();
-        } catch (IOException e) {
+        } catch (IOException _) {
             return List.of(); // Its service has not started yet.
         }
     }
@@ -33,7 +33,7 @@ final class NodeLog {
     boolean contains(String text) {
         try {
             return Files.readString(file).contains(text);
-        } catch (IOException e) {
+        } catch (IOException _) {
             return false; // Its service has not started yet.
         }
     }

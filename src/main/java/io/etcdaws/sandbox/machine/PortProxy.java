@@ -59,7 +59,7 @@ final class PortProxy {
         try (Socket socket = new Socket()) {
             socket.connect(new InetSocketAddress(node.address(), port + SandboxMachine.ETCD_OFFSET), CONNECT_MILLIS);
             return true;
-        } catch (IOException e) {
+        } catch (IOException _) {
             return false;
         }
     }
@@ -67,7 +67,7 @@ final class PortProxy {
     private void forward(Tcp.IncomingConnection connection) {
         Link link = new Link(node.id(), () -> findOwner(connection.remoteAddress()));
         Flow<ByteString, ByteString, NotUsed> gate = Flow.of(ByteString.class)
-                .mapAsync(1, bytes -> host.network().whenOpen(link).thenApply(open -> bytes));
+                .mapAsync(1, bytes -> host.network().whenOpen(link).thenApply(_ -> bytes));
         Flow<ByteString, ByteString, ?> etcd =
                 tcp.outgoingConnection(node.address(), port + SandboxMachine.ETCD_OFFSET);
         connection.handleWith(gate.via(etcd).via(gate), host.system());

@@ -163,7 +163,7 @@ public final class SandboxMachine {
     }
 
     public void run(List<String> command, Consumer<String> output) {
-        run(command, output, code -> {});
+        run(command, output, _ -> {});
     }
 
     private void run(List<String> command, Consumer<String> output, IntConsumer exitCode) {
@@ -174,9 +174,9 @@ public final class SandboxMachine {
         Process process = ProcessTree.start(builder.redirectErrorStream(true));
         operatorCommands.add(process);
         BackgroundIo.readLines(process.getInputStream(), output)
-                .thenCompose(read -> process.onExit())
+                .thenCompose(_ -> process.onExit())
                 .thenAccept(ended -> exitCode.accept(ended.exitValue()))
-                .whenComplete((done, failure) -> operatorCommands.remove(process));
+                .whenComplete((_, _) -> operatorCommands.remove(process));
     }
 
     boolean isBusy() {
@@ -244,7 +244,7 @@ public final class SandboxMachine {
             List<String> lines = Files.readAllLines(copy);
             Files.delete(copy);
             return lines;
-        } catch (IOException e) {
+        } catch (IOException _) {
             return List.of(); // etcd has not started since the last call.
         }
     }

@@ -52,7 +52,7 @@ public final class SandboxMachines {
         }
         for (EmulatedInstance instance : instances) {
             if (instance.isOn()) {
-                machines.computeIfAbsent(instance.id(), id -> switchOn(instance, host));
+                machines.computeIfAbsent(instance.id(), _ -> switchOn(instance, host));
             } else if (machines.containsKey(instance.id())) {
                 machines.remove(instance.id()).powerOff();
                 aws.withdrawMetadata(instance);

@@ -70,7 +70,7 @@ public final class SandboxNetwork {
         return link.from()
                 .thenCompose(from -> isOpen(from, link.to)
                         ? CompletableFuture.completedFuture(null)
-                        : next.thenCompose(changed -> whenOpen(link)));
+                        : next.thenCompose(_ -> whenOpen(link)));
     }
 
     private synchronized boolean isOpen(Optional<String> from, String to) {

@@ -59,7 +59,7 @@ public final class SocketOwners {
                     .filter(it -> nodes.containsKey(it.file()))
                     .forEach(it ->
                             owners.put(new SocketPair(ipv4(it.local()), ipv4(it.remote())), nodes.get(it.file())));
-        } catch (IOException e) {
+        } catch (IOException _) {
             // The next connection searches again.
         }
         return owners;
@@ -68,7 +68,7 @@ public final class SocketOwners {
     private static Set<String> openFiles(long pid) {
         try {
             return ProcessFiles.of(pid).openFiles();
-        } catch (IOException e) {
+        } catch (IOException _) {
             return Set.of(); // The process has exited.
         }
     }

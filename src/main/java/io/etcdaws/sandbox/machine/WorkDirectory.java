@@ -48,7 +48,7 @@ public record WorkDirectory(ScratchDirectory scratch, Process cleaner) {
         cleaner.destroyForcibly();
         try {
             scratch.close();
-        } catch (IOException e) {
+        } catch (IOException _) {
             // The next sandbox deletes the rest.
         }
     }

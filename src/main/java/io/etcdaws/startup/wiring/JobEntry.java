@@ -27,7 +27,7 @@ public record JobEntry<S>(
     /** Returns the entry of a job that publishes no fact, and that no fact wakes. */
     public static <S> JobEntry<S> of(
             String name, Function<JobRegistry.Parts, Job<S, ? super BackupJobContext>> create) {
-        return new JobEntry<>(name, create, state -> Optional.empty(), fact -> false);
+        return new JobEntry<>(name, create, _ -> Optional.empty(), _ -> false);
     }
 
     public JobEntry<S> publishing(Function<S, Fact<Snapshot>> fact) {

@@ -195,7 +195,7 @@ public final class JobRegistry implements RoundListener {
                 .backup()
                 .snapshots()
                 .location()
-                .map(location -> (seen, stopped) -> Threads.start(
+                .map(_ -> (seen, stopped) -> Threads.start(
                                 "last-snapshot",
                                 () -> stopped.isPresent()
                                         ? saveStopped(dependencies, seen, stopped.get())

@@ -83,7 +83,7 @@ final class PeriodicAssembly implements JobRegistry.Reports {
     private final SystemdNotifier systemd;
     private final StaleFileWatcher files;
     private volatile LocalEtcdProber etcd =
-            self -> CompletableFuture.completedFuture(new PeerState.Silent("not probed yet"));
+            _ -> CompletableFuture.completedFuture(new PeerState.Silent("not probed yet"));
 
     private PeriodicAssembly(
             ActorRef<PeriodicMode.Command> mode,
@@ -144,7 +144,7 @@ final class PeriodicAssembly implements JobRegistry.Reports {
     private void serve(
             ActorContext<?> context, InetSocketAddress address, Scope scope, CompletableFuture<RunResult> result) {
         ManagementServer.Pages pages = new ManagementServer.Pages(liveness, readiness, metrics, status);
-        ManagementServer.start(context.getSystem(), address, scope, pages).whenComplete((server, failure) -> {
+        ManagementServer.start(context.getSystem(), address, scope, pages).whenComplete((_, failure) -> {
             if (failure != null) {
                 String message =
                         String.valueOf(AwsCallException.causeOf(failure).getMessage());
@@ -190,8 +190,8 @@ final class PeriodicAssembly implements JobRegistry.Reports {
                     settings,
                     system,
                     client,
-                    location -> parts.store().open(seen),
-                    (snapshots, newest) -> recording);
+                    _ -> parts.store().open(seen),
+                    (_, _) -> recording);
             return Threads.start(
                             "page-checks",
                             () -> HealthChecks.run(collector.collect(seen, PeriodicModeState.running(Optional.empty())))
@@ -201,7 +201,7 @@ final class PeriodicAssembly implements JobRegistry.Reports {
         return new ActorAssembly(
                 settings,
                 clock,
-                any -> client,
+                _ -> client,
                 EarlierBackupSearch.of(settings, system),
                 jobs.lastSnapshots(parts),
                 jobs::agreement,

@@ -113,7 +113,7 @@ public final class PeriodicMode extends AbstractBehavior<PeriodicMode.Command> {
         this.run = startReconciler();
         this.inForce = parts.file().flatMap(PeriodicMode::read);
         this.seen = inForce;
-        parts.file().ifPresent(file -> checkFirstText());
+        parts.file().ifPresent(_ -> checkFirstText());
     }
 
     /** The result is completed when periodic mode has ended. */
@@ -183,7 +183,7 @@ public final class PeriodicMode extends AbstractBehavior<PeriodicMode.Command> {
     private static Optional<String> read(Path file) {
         try {
             return Optional.of(SizeLimitedReader.readText(file, Settings.LARGEST_FILE_BYTES));
-        } catch (IOException e) {
+        } catch (IOException _) {
             return Optional.empty();
         }
     }
@@ -201,7 +201,7 @@ public final class PeriodicMode extends AbstractBehavior<PeriodicMode.Command> {
 
     /** One after the other, so that the last one wins. */
     private Behavior<Command> onReload(Reload reload) {
-        loading = loading.thenApplyAsync(previous -> load(), parts.blocking())
+        loading = loading.thenApplyAsync(_ -> load(), parts.blocking())
                 .exceptionally(failure -> new Refused(String.valueOf(failure)))
                 .thenAccept(getContext().getSelf()::tell);
         return this;
@@ -292,7 +292,7 @@ public final class PeriodicMode extends AbstractBehavior<PeriodicMode.Command> {
     private void stopJobs() {
         if (!stopping) {
             stopping = true;
-            getContext().pipeToSelf(parts.stopJobs().get(), (done, failure) -> new JobsEnded());
+            getContext().pipeToSelf(parts.stopJobs().get(), (_, _) -> new JobsEnded());
             getContext().scheduleOnce(TIME_FOR_JOBS, getContext().getSelf(), new JobsEnded());
         }
     }

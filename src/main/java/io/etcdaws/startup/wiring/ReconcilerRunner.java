@@ -58,7 +58,7 @@ public final class ReconcilerRunner {
         CompletableFuture<RunResult> result = new CompletableFuture<>();
         ActorSystem<PeriodicMode.Command> system =
                 settings.start(PeriodicAssembly.behavior(overrides, environment, settings, result));
-        Signal.handle(new Signal("HUP"), signal -> system.tell(new PeriodicMode.Reload()));
+        Signal.handle(new Signal("HUP"), _ -> system.tell(new PeriodicMode.Reload()));
         return run(system, new PeriodicMode.Stop(), true, result);
     }
 
@@ -66,7 +66,7 @@ public final class ReconcilerRunner {
     private static <C> RunResult run(
             ActorSystem<C> system, C stop, boolean untilSignal, CompletableFuture<RunResult> result) throws Exception {
         system.getWhenTerminated()
-                .whenComplete((done, failure) -> result.completeExceptionally(
+                .whenComplete((_, _) -> result.completeExceptionally(
                         new IllegalStateException("the actor system stopped unexpectedly")));
         Thread hook = new Thread(() -> endBySignal(system, stop, untilSignal, result), "end-by-signal");
         Runtime.getRuntime().addShutdownHook(hook);
@@ -89,7 +89,7 @@ public final class ReconcilerRunner {
     private static void removeHook(Thread hook) {
         try {
             Runtime.getRuntime().removeShutdownHook(hook);
-        } catch (IllegalStateException e) {
+        } catch (IllegalStateException _) {
             // The hook is already running.
         }
     }

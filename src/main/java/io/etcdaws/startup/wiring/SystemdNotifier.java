@@ -96,7 +96,7 @@ final class SystemdNotifier implements RoundListener {
             return Optional.of(String.valueOf(e.getMessage()));
         } catch (IOException e) {
             return Optional.of(e
-                    + (ProgramLocator.find(command.get(0)).isEmpty()
+                    + (ProgramLocator.find(command.getFirst()).isEmpty()
                             ? ". Install systemd-notify, or change Type= in the unit"
                             : ". Check the memory of this machine, and its limit of processes"));
         }

@@ -96,7 +96,7 @@ final class RestoreJson {
         if (version.revision() > 0) {
             json.put("revision", version.revision());
         }
-        version.cluster().ifPresent(any -> json.put("time", version.at().toString()));
+        version.cluster().ifPresent(_ -> json.put("time", version.at().toString()));
         return json;
     }
 

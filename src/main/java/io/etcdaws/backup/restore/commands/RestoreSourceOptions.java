@@ -96,7 +96,7 @@ final class RestoreSourceOptions {
     static CommandFailedException reported(CommandFailedException failure, ParsedCommandLine parsedCommandLine) {
         UnaryOperator<ShellCommand> configured = command -> parsedCommandLine
                 .value(CommonOptions.CONFIG)
-                .filter(any -> command instanceof RestoreCommandLine)
+                .filter(_ -> command instanceof RestoreCommandLine)
                 .map(file -> EtcdAwsCommand.withConfiguration(command, file.toString()))
                 .orElse(command);
         Problem problem = failure.problem();

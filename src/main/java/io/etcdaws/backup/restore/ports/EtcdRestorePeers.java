@@ -75,7 +75,7 @@ record EtcdRestorePeers(ClusterAccess cluster, HttpEtcdClient client) implements
                             && json.get("username") instanceof JsonPrimitive user
                     ? user.getAsString()
                     : "root";
-        } catch (IllegalArgumentException | JsonParseException e) {
+        } catch (IllegalArgumentException | JsonParseException _) {
             return "root"; // etcd refuses such a token for any user.
         }
     }
@@ -143,7 +143,7 @@ record EtcdRestorePeers(ClusterAccess cluster, HttpEtcdClient client) implements
             return EnvironmentFile.read(SETTINGS_OF_ETCD).assignments().stream()
                     .filter(it -> it.name().equals(DatabaseQuota.VARIABLE))
                     .map(it -> DatabaseQuota.parse(it.value()))
-                    .reduce((earlier, last) -> last);
+                    .reduce((_, last) -> last);
         } catch (ConfigurationException e) {
             log.debug("the settings of etcd do not show its quota: {}", e.getMessage());
             return Optional.empty();

@@ -60,7 +60,7 @@ record LocalRestoreMachine(EtcdStartLock lock, ActivityLock activity, HttpEtcdCl
             return Kernel.bootId()
                     .flatMap(id -> uptime.map(
                             it -> new MachineBoot(id, Threads.wallClock().minus(it))));
-        } catch (IOException e) {
+        } catch (IOException _) {
             return Optional.empty();
         }
     }

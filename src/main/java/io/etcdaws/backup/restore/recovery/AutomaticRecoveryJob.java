@@ -190,7 +190,7 @@ public final class AutomaticRecoveryJob implements Job<AutomaticRecoveryJob.Stat
                 .backup()
                 .snapshots()
                 .location()
-                .map(any -> dependencies.store().snapshots(seen));
+                .map(_ -> dependencies.store().snapshots(seen));
         MonotonicTime asked = dependencies.clock().now();
         Instant then =
                 store.isPresent() ? store.get().now() : dependencies.clock().wallClock();

@@ -40,14 +40,14 @@ public record BackupLocationJob(BackupJobDependencies dependencies, Supplier<Res
                 .backup()
                 .snapshots()
                 .location()
-                .filter(any -> context.fresh() && context.hasReached(state.nextWrite()))
+                .filter(_ -> context.fresh() && context.hasReached(state.nextWrite()))
                 .flatMap(location -> BackupLocationRules.due(
                         context.seen(), location.toString(), context.facts().backupWorks()))
                 .map(tag -> new Work<>(DEADLINE, () -> {
                     try (RestorePortsProvider access = restores.get()) {
                         log.info("{}", access.noteBackupLocations(tag, context.seen()));
                     }
-                    return any -> new State(context.now().plus(BETWEEN_WRITES));
+                    return _ -> new State(context.now().plus(BETWEEN_WRITES));
                 }));
     }
 }

@@ -96,7 +96,7 @@ public final class SignOfLifeJob implements Job<SignOfLifeJob.State, BackupJobCo
                 && SignOfLife.mayBeGiven(context.seen(), context.agreement());
         return Work.when(isDue, DEADLINE, () -> {
             State after = step(state, context.seen());
-            return any -> after;
+            return _ -> after;
         });
     }
 
@@ -119,7 +119,7 @@ public final class SignOfLifeJob implements Job<SignOfLifeJob.State, BackupJobCo
                     EtcdException.await(dependencies.client().members(dependencies.own(seen), true)).members().stream()
                             .map(member -> MemberPlacement.of(member, seen))
                             .toList();
-        } catch (EtcdException e) {
+        } catch (EtcdException _) {
             // The rounds report a member without quorum.
             return new State(before.life(), nextSign, before.nextCleanup(), before.storeOffset(), before.failure());
         }

@@ -27,7 +27,7 @@ public record AuthenticationEnabler(ChangeReplayer replayer, NodeLogin login) {
         try (WalAppender log = new WalAppender(directory)) {
             // Anybody could have created these users and roles while authentication was off.
             createRole(log, ROOT);
-            createUser(log, ROOT, login.password().filter(any -> login.user().equals(ROOT)), ROOT);
+            createUser(log, ROOT, login.password().filter(_ -> login.user().equals(ROOT)), ROOT);
             if (!login.user().equals(ROOT)) {
                 createUser(log, login.user(), login.password(), ROOT);
             }
@@ -104,6 +104,6 @@ public record AuthenticationEnabler(ChangeReplayer replayer, NodeLogin login) {
     }
 
     private static void append(WalAppender log, int kind, ProtobufWriter content) throws IOException {
-        log.append(ReplayWalBuilder.request(log).message(kind, content), 0, nothing -> {});
+        log.append(ReplayWalBuilder.request(log).message(kind, content), 0, _ -> {});
     }
 }

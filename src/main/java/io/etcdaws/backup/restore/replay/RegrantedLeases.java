@@ -29,7 +29,7 @@ final class RegrantedLeases {
             return !corrections.isEmpty();
         });
         if (!leases.isEmpty()) {
-            snapshot.visit("key", (revision, stored) -> {
+            snapshot.visit("key", (_, stored) -> {
                 changed(KeyChange.read(ProtobufReader.of(stored)));
                 return true;
             });

@@ -75,7 +75,7 @@ final class ReplayLeaseTtls {
         if (leases.size() > MOST_LEASES) {
             leases.remove(leases.keySet().iterator().next());
         }
-        return leases.computeIfAbsent(id, any -> new Lease());
+        return leases.computeIfAbsent(id, _ -> new Lease());
     }
 
     /** Returns the right time to live of each lease that got a wrong one, from this pass or from the snapshot. */

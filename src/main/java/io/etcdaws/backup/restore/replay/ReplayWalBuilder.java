@@ -90,7 +90,7 @@ public final class ReplayWalBuilder implements ChangeFileListener, Closeable {
     }
 
     private void endAlarms(DatabaseFile snapshot) throws IOException {
-        snapshot.visit("alarm", (alarm, nothing) -> {
+        snapshot.visit("alarm", (alarm, _) -> {
             endAlarm(ProtobufReader.of(alarm));
             return true;
         });
@@ -204,7 +204,7 @@ public final class ReplayWalBuilder implements ChangeFileListener, Closeable {
     }
 
     private void append(int kind, ProtobufWriter content) throws IOException {
-        log.append(request(log).message(kind, content), 0, nothing -> {});
+        log.append(request(log).message(kind, content), 0, _ -> {});
     }
 
     /** Begins a request with the highest authentication revision, because etcd refuses a request that is older than the last change of its users. */

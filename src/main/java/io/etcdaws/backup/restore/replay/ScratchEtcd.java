@@ -79,7 +79,7 @@ public record ScratchEtcd(HttpEtcdClient client) {
         try (ScratchEtcdProcess etcd = ScratchEtcdProcess.start(installedEtcd(), data)) {
             HttpEtcdClient scratch = awaitServing(etcd);
             etcd.awaitCompaction();
-            return new MemberHashComparer(scratch, address -> etcd.endpoint()).hashAt(etcd.endpoint(), revision);
+            return new MemberHashComparer(scratch, _ -> etcd.endpoint()).hashAt(etcd.endpoint(), revision);
         }
     }
 

@@ -110,7 +110,7 @@ final class WalAppender implements Closeable {
                         .number(EtcdFieldNumbers.HARD_STATE_COMMIT, index)
                         .toBytes(),
                 0,
-                nothing -> {});
+                _ -> {});
     }
 
     private void write(int type, byte[] head, long restBytes, ChangeFileDirectory.Content rest) throws IOException {

@@ -96,7 +96,7 @@ public final class BootstrapRestoreRules {
         if (!group.isQuiet(seen.peers())) {
             return Optional.of("an instance does not answer, and may have data");
         }
-        InstanceId first = expected.get(0).id();
+        InstanceId first = expected.getFirst().id();
         return seen.isSelf(first)
                 ? Optional.empty()
                 : Optional.of("it is the turn of " + first + " to restore the backup");

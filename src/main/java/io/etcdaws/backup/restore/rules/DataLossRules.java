@@ -420,7 +420,7 @@ final class DataLossRules {
     private Optional<DataLoss> lostBeforeMoment(RestoreCandidate data) {
         return intent.until()
                 .time()
-                .filter(any -> !intent.until().exact())
+                .filter(_ -> !intent.until().exact())
                 .flatMap(time -> inventory
                         .reached()
                         .filter(it -> it.proof() == InventoryEntry.Reached.Proof.MISSING_FILE
@@ -467,7 +467,7 @@ final class DataLossRules {
         }
         return LostBackupFiles.foundBy(search)
                 .filter(it -> it.isBeyond(data.version()))
-                .map(it -> DataLoss.newer(Need.CONFIRMATION, "the newest files of the backup are lost"));
+                .map(_ -> DataLoss.newer(Need.CONFIRMATION, "the newest files of the backup are lost"));
     }
 
     /** Returns notes on the newer data that the restored cluster replaces. The nodes and the store have the same writes, so each cluster gets one note. */

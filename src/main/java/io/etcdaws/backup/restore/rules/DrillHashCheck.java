@@ -40,7 +40,7 @@ public record DrillHashCheck(ClusterView view, Optional<MemberId> savedBy) {
         if (differing == 0) {
             return Result.NOT_COMPARED;
         }
-        return isAlone() && savedBy.stream().allMatch(view.voters().get(0).id()::equals)
+        return isAlone() && savedBy.stream().allMatch(view.voters().getFirst().id()::equals)
                 ? Result.SAVER_HAS_CHANGED
                 : Result.DIFFERENT;
     }

@@ -34,7 +34,7 @@ public final class LeasedKeySummary {
         total++;
         EtcdKey top = folderOf(key, 1, key);
         if (folders.size() < MOST_TOP_FOLDERS || folders.containsKey(top)) {
-            folders.computeIfAbsent(top, any -> new TopFolder())
+            folders.computeIfAbsent(top, _ -> new TopFolder())
                     .add(folderOf(key, top.bytes().length(), top));
         }
     }

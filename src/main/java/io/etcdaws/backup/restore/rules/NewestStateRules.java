@@ -27,7 +27,7 @@ public record NewestStateRules(RestoreCandidate data) {
         DataStateVersion version = data.version();
         if (version.cluster().isEmpty()) {
             return Optional.of(PointInTime.LATEST)
-                    .filter(any -> members.stream().anyMatch(member -> isKnown(member, inventory)));
+                    .filter(_ -> members.stream().anyMatch(member -> isKnown(member, inventory)));
         }
         if (!version.isKnownTo(inventory.tag())
                 && inventory.clustersWithRevision().noneMatch(version::isOf)) {
@@ -134,12 +134,12 @@ public record NewestStateRules(RestoreCandidate data) {
     public static Optional<DataLoss> lateChanges(LeasesAndUsers kept, RestoreInventory inventory) {
         Observation seen = inventory.group().orElseThrow();
         return kept.newest()
-                .filter(any -> !kept.untilStop() && kept.exist() && kept.takesAny())
+                .filter(_ -> !kept.untilStop() && kept.exist() && kept.takesAny())
                 .filter(it -> seen.clusters()
                         .serving()
                         .filter(inventory.inCluster(it)::isOf)
                         .isPresent())
-                .map(any -> DataLoss.unread(
+                .map(_ -> DataLoss.unread(
                         DataLoss.Need.CONFIRMATION,
                         "a lock or a user that changes from now on goes back, because this node is no sound member of the cluster that serves",
                         Fix.of("restore on another node")));

@@ -49,7 +49,7 @@ record PointInTimeClusterFinder(RestoreInventory inventory, Comparator<DataState
                         it -> it,
                         (one, other) -> one.revision() >= other.revision() ? one : other));
         Stream<ClusterId> reached = begun.stream()
-                .filter(cluster -> cluster.equals(begun.get(0))
+                .filter(cluster -> cluster.equals(begun.getFirst())
                         || Objects.requireNonNull(newest.get(Optional.of(cluster)))
                                         .revision()
                                 >= revision);

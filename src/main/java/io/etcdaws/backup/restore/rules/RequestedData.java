@@ -39,7 +39,7 @@ public record RequestedData(DataName source, PointInTime until, Optional<Instant
                         momentIn(parts),
                         Optional.ofNullable(parts.group("asOf")).map(Instant::parse));
             }
-        } catch (IllegalArgumentException | DateTimeException e) {
+        } catch (IllegalArgumentException | DateTimeException _) {
             // The words that look like options are part of the file's name.
         }
         return of(new DataName.Place(stored));

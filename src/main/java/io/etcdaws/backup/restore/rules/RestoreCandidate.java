@@ -58,7 +58,7 @@ public record RestoreCandidate(
 
     public record KnownMember(String name, HostAddress address) {
         public static KnownMember of(Member member) {
-            return new KnownMember(member.name(), member.peerUrls().get(0).host());
+            return new KnownMember(member.name(), member.peerUrls().getFirst().host());
         }
 
         @Override

@@ -140,7 +140,7 @@ public final class RestoreCandidateRanking {
     public PointInTime continuedUntil() {
         return intent instanceof RestoreIntent.Latest || intent instanceof RestoreIntent.AtMoment
                 ? intent.until()
-                : PointInTime.of(all.get(0).version());
+                : PointInTime.of(all.getFirst().version());
     }
 
     /** Returns whether a restore of the latest data must read the changes up to their last file, because they may be newer than all data on the nodes. */

@@ -196,7 +196,7 @@ record RestoreRefusalFormatter(RestoreSelection selection, RestoreCandidateRanki
                     ? " served at that time, but none of its snapshots is that old"
                     : " has no snapshot at or below revision "
                             + until.revision().orElse(0);
-            problem = new Problem("cluster " + ranking.fitting().get(0) + why, list);
+            problem = new Problem("cluster " + ranking.fitting().getFirst() + why, list);
         } else if (oldest.isPresent()) {
             problem = Problem.of("no snapshot is that old: the oldest is from "
                     + oldest.get().at() + ", and has revision " + oldest.get().revision() + " at least");
@@ -269,7 +269,7 @@ record RestoreRefusalFormatter(RestoreSelection selection, RestoreCandidateRanki
 
     /** Returns the advice to restore a cluster's last snapshot before the time, or its first snapshot if the cluster came later. */
     private Fix toSnapshotOf(ClusterId cluster) {
-        List<RestoreCandidate> nearest = cluster.equals(ranking.fitting().get(0))
+        List<RestoreCandidate> nearest = cluster.equals(ranking.fitting().getFirst())
                 ? ranking.snapshots()
                 : new RestoreCandidateRanking(RestoreIntent.at(PointInTime.endOf(cluster)), ranking.inventory())
                         .snapshots().stream()

@@ -31,7 +31,7 @@ public record UnreadNodeDataRules(RestoreCandidateRanking ranking, Observation s
      */
     public static Optional<DataLoss> silentMajority(Observation seen, RestoreConsent consent) {
         return whyMostAreUnclear(seen)
-                .filter(any -> !consent.isExport())
+                .filter(_ -> !consent.isExport())
                 .map(why -> DataLoss.unread(
                         Need.HUNG_NODES,
                         why,

@@ -84,14 +84,14 @@ final class DeletedKeyPrefixes {
 
     /** Takes the shorter of two ways for sorted keys: their shared prefix with exceptions, or several longer prefixes. */
     private Optional<Terms> cover(List<EtcdKey> keys, int depth) {
-        EtcdKey shared = keys.get(0).sharedWith(keys.get(keys.size() - 1));
+        EtcdKey shared = keys.getFirst().sharedWith(keys.getLast());
         Optional<Terms> whole = isWithin(listed, shared) ? withExceptions(shared) : Optional.empty();
-        if (shared.equals(keys.get(0))
+        if (shared.equals(keys.getFirst())
                 || depth == MOST_OPTIONS
                 || whole.filter(it -> it.size() == 1).isPresent()) {
             return whole;
         }
-        Optional<Terms> split = coverEach(group(keys, any -> shared.bytes().length() + 1), depth + 1);
+        Optional<Terms> split = coverEach(group(keys, _ -> shared.bytes().length() + 1), depth + 1);
         return Stream.concat(split.stream(), whole.stream()).min(Comparator.comparingInt(Terms::size));
     }
 

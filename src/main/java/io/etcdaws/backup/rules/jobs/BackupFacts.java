@@ -150,8 +150,8 @@ public record BackupFacts<S>(
     public List<ExtraSnapshotRequest> snapshotRequests(Observation seen) {
         Optional<ExtraSnapshotRequest> ofRecorder = recording
                 .flatMap(Recording::request)
-                .filter(any -> !RecorderElection.of(seen, agreement(seen)).differs());
-        Optional<ExtraSnapshotRequest> ofDrill = drill.flatMap(Drill::request).filter(any -> maySaveSnapshots(seen));
+                .filter(_ -> !RecorderElection.of(seen, agreement(seen)).differs());
+        Optional<ExtraSnapshotRequest> ofDrill = drill.flatMap(Drill::request).filter(_ -> maySaveSnapshots(seen));
         return Stream.concat(ofRecorder.stream(), ofDrill.stream()).toList();
     }
 

@@ -41,15 +41,13 @@ public record KubernetesObjectKey(String folder, String namespace, String name) 
             return Optional.empty();
         }
         List<String> parts = List.of(key.bytes().substring(ROOT.length()).split("/", -1));
-        int ofFolder = parts.get(0).contains(".") || parts.get(0).equals("services") ? 2 : 1;
+        int ofFolder = parts.getFirst().contains(".") || parts.getFirst().equals("services") ? 2 : 1;
         int rest = parts.size() - ofFolder;
         if (rest < 1 || rest > 2 || parts.contains("")) {
             return Optional.empty();
         }
         return Optional.of(new KubernetesObjectKey(
-                String.join("/", parts.subList(0, ofFolder)),
-                rest == 2 ? parts.get(ofFolder) : "",
-                parts.get(parts.size() - 1)));
+                String.join("/", parts.subList(0, ofFolder)), rest == 2 ? parts.get(ofFolder) : "", parts.getLast()));
     }
 
     public EtcdKey key() {

@@ -79,7 +79,7 @@ public final class NamespaceObjectSelection {
                 if (!object.owners().isEmpty()
                         && present.ownersOf(object).isEmpty()
                         && owners.stream().allMatch(omissions::containsKey)) {
-                    KubernetesObject.Owner owner = object.owners().get(0);
+                    KubernetesObject.Owner owner = object.owners().getFirst();
                     omit(
                             object,
                             owners.isEmpty() ? ObjectSkipReason.OWNER_GONE : ObjectSkipReason.OWNER_STAYS_AWAY,

@@ -13,7 +13,7 @@ public final class NamespaceUndoPreconditions {
     /** Judges the namespace's own object as it is now. */
     public static Optional<Problem> ofPresent(NamespaceKeys namespace, Optional<KubernetesObject> now) {
         return now.filter(KubernetesObject::isTerminating)
-                .map(any -> new Problem(
+                .map(_ -> new Problem(
                         "the deletion of " + namespace + " is still running, and would delete the objects again",
                         Fix.of(
                                         "repeat this command when it has ended",
@@ -40,7 +40,7 @@ public final class NamespaceUndoPreconditions {
         }
         return ofPresent(namespace, now)
                 .or(() -> now.filter(it -> !it.uid().equals(then.get().uid()))
-                        .map(any -> new Problem(
+                        .map(_ -> new Problem(
                                 namespace + " was created anew, and its objects would mix with the old ones",
                                 Fix.of(
                                                 "save what you need from it, stop whatever creates it, and delete it",

@@ -50,7 +50,7 @@ public enum ObjectWriteFailure {
         TreeMap<ObjectWriteFailure, List<KubernetesObject>> lost = new TreeMap<>();
         for (KubernetesObject object : objects) {
             of(object, now, taken, tooLarge)
-                    .ifPresent(failure -> lost.computeIfAbsent(failure, any -> new ArrayList<>())
+                    .ifPresent(failure -> lost.computeIfAbsent(failure, _ -> new ArrayList<>())
                             .add(object));
         }
         return lost;

@@ -18,7 +18,7 @@ final class OwnerReferenceIndex {
                 byUid.put(object.uid(), List.of(object.key()));
             } else {
                 unreadableByName
-                        .computeIfAbsent(object.key().name(), any -> new ArrayList<>())
+                        .computeIfAbsent(object.key().name(), _ -> new ArrayList<>())
                         .add(object.key());
             }
         }

@@ -34,7 +34,7 @@ public record KeyPrefix(List<EtcdKey> parts, Pattern pattern) {
 
     /** All keys that match begin with this. */
     EtcdKey beginning() {
-        return parts.get(0);
+        return parts.getFirst();
     }
 
     @Override

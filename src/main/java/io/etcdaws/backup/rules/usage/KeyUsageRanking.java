@@ -57,7 +57,7 @@ public final class KeyUsageRanking {
     }
 
     private Open innermost() {
-        return open.get(open.size() - 1);
+        return open.getLast();
     }
 
     /** A prefix ends with a slash. Before the first slash, other separators count too, for keys such as {@code user:17}. */
@@ -73,7 +73,7 @@ public final class KeyUsageRanking {
 
     /** A prefix with only one part says nothing that the part does not say. */
     private void close() {
-        Open ended = open.remove(open.size() - 1);
+        Open ended = open.removeLast();
         innermost().add(ended.totals);
         if (ended.parts > 1) {
             rank(new Share(ended.prefix, false, ended.totals), largest, BY_BYTES, MOST_PREFIXES);

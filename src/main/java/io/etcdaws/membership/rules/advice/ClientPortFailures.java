@@ -38,7 +38,7 @@ public record ClientPortFailures(List<String> evidence) {
 
     public String why() {
         return "etcd runs on " + ObservationText.count(evidence.size(), "node")
-                + ", but this node cannot read its client port: " + evidence.get(0);
+                + ", but this node cannot read its client port: " + evidence.getFirst();
     }
 
     public Decision.Wait await(Rule rule) {

@@ -38,7 +38,7 @@ public record LocalEtcdAdvice(Observation seen, LocalEtcdEvidence evidence) {
         return addTo(
                 problem,
                 ofLastEnd(evidence.exitError())
-                        .filter(any -> seen.examination().etcdError().isEmpty()));
+                        .filter(_ -> seen.examination().etcdError().isEmpty()));
     }
 
     Problem addTo(Problem problem, Optional<String> exitError) {
@@ -52,7 +52,7 @@ public record LocalEtcdAdvice(Observation seen, LocalEtcdEvidence evidence) {
 
     /** Drops an error in etcd's log if etcd has since ended in another way. */
     Optional<String> ofLastEnd(Optional<String> error) {
-        return error.filter(any -> evidence.lastEnd().stream().allMatch(End::isOwnExit));
+        return error.filter(_ -> evidence.lastEnd().stream().allMatch(End::isOwnExit));
     }
 
     Optional<String> repeatedError() {
@@ -82,7 +82,7 @@ public record LocalEtcdAdvice(Observation seen, LocalEtcdEvidence evidence) {
     public Optional<Problem> unseenData() {
         return seen.clusters()
                 .withQuorum()
-                .filter(any -> seen.dataDirectory().isUnknown() && seen.ownEtcd() instanceof PeerState.NotServing)
+                .filter(_ -> seen.dataDirectory().isUnknown() && seen.ownEtcd() instanceof PeerState.NotServing)
                 .flatMap(view -> OwnMemberFinder.in(view, seen).filter(Member::started))
                 .map(own -> new Problem(
                         seen.self().id() + " does not run etcd, and its data may be lost: etcd-aws cannot see it",
@@ -161,9 +161,9 @@ public record LocalEtcdAdvice(Observation seen, LocalEtcdEvidence evidence) {
         return seen.examination()
                 .trial()
                 .filter(TrialStartResult.KILLED::equals)
-                .filter(any -> seen.examination().etcdError().isEmpty())
+                .filter(_ -> seen.examination().etcdError().isEmpty())
                 .map(
-                        any -> lackOfMemory(
+                        _ -> lackOfMemory(
                                 "etcd on this node does not start, and a scratch etcd with a copy of its data was killed, probably for lack of memory"));
     }
 

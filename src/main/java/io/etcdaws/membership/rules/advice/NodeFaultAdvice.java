@@ -73,7 +73,7 @@ public record NodeFaultAdvice(InstanceState machine, PeerState etcd, Observation
             List<InstanceId> on =
                     same.stream().map(instance).flatMap(Optional::stream).toList();
             String names = same.stream().map(name).map(String::valueOf).collect(Collectors.joining(", "));
-            all = all.then(step.apply(same.get(0), on).after("bring back " + names + ": "));
+            all = all.then(step.apply(same.getFirst(), on).after("bring back " + names + ": "));
         }
         return all;
     }

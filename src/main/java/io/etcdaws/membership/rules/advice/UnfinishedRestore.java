@@ -38,7 +38,7 @@ public record UnfinishedRestore(PendingRestore restore, Observation seen) {
                 .flatMap(ClusterTag::restore)
                 .map(restore -> new UnfinishedRestore(restore, seen))
                 .filter(it -> it.isAutomatic() || it.mayBeBootstrap())
-                .map(any -> Fix.of("see how that restore goes on", EtcdAwsCommand.STATUS));
+                .map(_ -> Fix.of("see how that restore goes on", EtcdAwsCommand.STATUS));
     }
 
     /** Returns whether the restoring instance is gone, so that the restore can never finish. */

@@ -154,7 +154,7 @@ public final class DeadMemberRemovalRules {
     private static String describeLoss(Member member, InstanceSighting sighting, Optional<LifecycleState> parked) {
         String instance = sighting.instance()
                 .map(InstanceId::toString)
-                .orElse("the instance at " + member.peerUrls().get(0).host());
+                .orElse("the instance at " + member.peerUrls().getFirst().host());
         return switch (sighting.state()) {
             case SHUTTING_DOWN, TERMINATED -> instance + " is terminated";
             case NOT_FOUND -> "EC2 does not know " + instance;

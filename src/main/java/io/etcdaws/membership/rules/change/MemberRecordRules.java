@@ -138,10 +138,10 @@ public record MemberRecordRules(
         ClusterView view = found.view().orElse(null);
         Member member = view == null ? null : view.find(id).orElse(null);
         if (view == null || member == null) {
-            return last.filter(any -> !serves);
+            return last.filter(_ -> !serves);
         }
         if (!found.serves()) {
-            return last.filter(any -> !(view.stateOf(member) instanceof PeerState.MemberWithData));
+            return last.filter(_ -> !(view.stateOf(member) instanceof PeerState.MemberWithData));
         }
         boolean works = member.voter()
                 ? view.healthy(member)
@@ -182,7 +182,7 @@ public record MemberRecordRules(
         return peer.learner()
                 ? own.filter(it -> needsProofOfStability(peer) && lostConnections(peer) > it.snapshotsReceived())
                         .map(it -> it.uptime().orElse(Duration.ZERO))
-                : own.filter(any -> isLeaving()).flatMap(PeerDetails::uptime);
+                : own.filter(_ -> isLeaving()).flatMap(PeerDetails::uptime);
     }
 
     private int lostConnections(Serving learner) {
@@ -196,7 +196,7 @@ public record MemberRecordRules(
     private Optional<String> findUnreadStability(Serving peer) {
         Optional<String> ofItself = detailsOf(peer).flatMap(PeerDetails::failure);
         if (!peer.learner()) {
-            return ofItself.filter(any -> isLeaving());
+            return ofItself.filter(_ -> isLeaving());
         }
         boolean hasRunLongEnough = detailsOf(peer)
                 .flatMap(PeerDetails::uptime)
@@ -204,7 +204,7 @@ public record MemberRecordRules(
                 .isPresent();
         return hasRunLongEnough || !needsProofOfStability(peer)
                 ? Optional.empty()
-                : findUnreadVoter(peer.self()).or(() -> ofItself.filter(any -> lostConnections(peer) > 0));
+                : findUnreadVoter(peer.self()).or(() -> ofItself.filter(_ -> lostConnections(peer) > 0));
     }
 
     private Optional<String> findUnreadVoter(MemberId except) {
@@ -217,7 +217,7 @@ public record MemberRecordRules(
 
     /** Returns whether the promotion of a learner depends on whether it can be counted on. */
     private boolean needsProofOfStability(Serving peer) {
-        ClusterView view = found.view().filter(any -> peer.learner()).orElse(null);
+        ClusterView view = found.view().filter(_ -> peer.learner()).orElse(null);
         Member learner = view == null ? null : view.find(peer.self()).orElse(null);
         if (view == null || learner == null || !learner.learner() || !peer.healthy()) {
             return false;

@@ -98,7 +98,7 @@ public record ComparisonFindings(
         if (outvoted == 0 && !isIndependent(comparison)) {
             OwnDataAgreement unknown = verdict(Verdict.UNKNOWN, agreement.agreedAt(), comparison);
             return new ComparisonFindings(
-                    unknown, witnesses, sideAfter(comparison), 0, seen, found.map(it -> doubtMajority(comparison)));
+                    unknown, witnesses, sideAfter(comparison), 0, seen, found.map(_ -> doubtMajority(comparison)));
         }
 
         Verdict verdict = outvoted + 1 >= TIMES_FOR_PROOF ? Verdict.PROVEN_TO_DIFFER : Verdict.DIFFERS;

@@ -180,7 +180,7 @@ public record MemberDataComparison(List<Member> voters, List<Reading> readings, 
                 .sorted(Comparator.<List<Member>>comparingInt(List::size).thenComparing(MemberDataComparison::names))
                 .map(MemberDataComparison::names)
                 .toList();
-        return sides.get(0) + " differs from that of " + String.join(" and of ", sides.subList(1, sides.size()));
+        return sides.getFirst() + " differs from that of " + String.join(" and of ", sides.subList(1, sides.size()));
     }
 
     static Condition undecided(String finding) {

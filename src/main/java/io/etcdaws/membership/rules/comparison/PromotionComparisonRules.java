@@ -130,6 +130,6 @@ public final class PromotionComparisonRules {
         }
         return began.promotionCheck()
                 .whyOwnVoterStays(view)
-                .filter(any -> comparison.majority().isEmpty());
+                .filter(_ -> comparison.majority().isEmpty());
     }
 }

@@ -108,7 +108,7 @@ public record SetAsideDataRules(Identity own, Observation observation, DecisionP
         return found.withQuorum()
                 .filter(view -> view.id().equals(own.cluster())
                         && view.find(own.member()).isEmpty())
-                .map(view -> reason("the data on this node belongs to member " + own.member()
+                .map(_ -> reason("the data on this node belongs to member " + own.member()
                         + ", which was removed from cluster " + own.cluster()))
                 .map(reason -> setAside(observation, policy, reason));
     }

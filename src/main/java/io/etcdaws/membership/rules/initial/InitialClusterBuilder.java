@@ -205,7 +205,7 @@ public final class InitialClusterBuilder {
         }
         List<Entry> entries = new ArrayList<>();
         for (Member member : members) {
-            String name = names.computeIfAbsent(member.id(), id -> substitute(member, taken, observation));
+            String name = names.computeIfAbsent(member.id(), _ -> substitute(member, taken, observation));
             member.peerUrls().forEach(url -> entries.add(new Entry(name, url.text())));
         }
         return entries;

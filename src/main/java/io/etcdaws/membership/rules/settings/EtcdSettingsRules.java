@@ -51,7 +51,7 @@ public record EtcdSettingsRules(NextEtcdStart start, Cluster cluster) {
 
     public List<HarmfulSetting> all() {
         RefusedOptionRules refused =
-                new RefusedOptionRules(start.options(), cluster.ownUrl().filter(any -> cluster.forms()));
+                new RefusedOptionRules(start.options(), cluster.ownUrl().filter(_ -> cluster.forms()));
         PeerProxyRules proxy = new PeerProxyRules(start.options().proxyVariables());
         Stream<Optional<HarmfulSetting>> others = Stream.of(
                 forcesNewCluster(start),
@@ -89,8 +89,7 @@ public record EtcdSettingsRules(NextEtcdStart start, Cluster cluster) {
                     }
                     return quota < cluster.quota().orElse(Long.MAX_VALUE)
                             ? Optional.of(stopsWrites(it, quota))
-                            : Optional.of(needsDefragmentation(it, quota))
-                                    .filter(any -> start.databaseBytes() >= quota);
+                            : Optional.of(needsDefragmentation(it, quota)).filter(_ -> start.databaseBytes() >= quota);
                 });
     }
 
@@ -165,7 +164,7 @@ public record EtcdSettingsRules(NextEtcdStart start, Cluster cluster) {
     private Optional<HarmfulSetting> listensOnLoopback(CheckedOption option) {
         return start.options()
                 .getOrDefault(option.flag(), "http://localhost:0")
-                .filter(any ->
+                .filter(_ ->
                         cluster.ownUrl().stream().anyMatch(url -> !url.host().isLocal()))
                 .filter(it -> it.values().stream().allMatch(url -> url.matches(LOOPBACK_URL)))
                 .map(it -> harmful(

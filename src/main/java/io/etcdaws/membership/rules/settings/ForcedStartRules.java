@@ -53,7 +53,7 @@ public final class ForcedStartRules {
         boolean runsHere =
                 facts.ownHosts().stream().map(facts.peers()::get).anyMatch(state -> state != null && runs(state));
         Optional<Decision.Refuse> evicts = clusterOfData(facts)
-                .filter(any -> !runsHere)
+                .filter(_ -> !runsHere)
                 .flatMap(cluster -> refuseEviction(start, cluster, facts.peers()));
         if (evicts.isPresent() || facts.hasAsked(StartFacts.Stage.PEERS)) {
             return StartVerdict.of(evicts.or(() -> refuseAsNoted(start, facts.data())));
@@ -69,7 +69,7 @@ public final class ForcedStartRules {
     private static StartVerdict awaitReading(StartFacts facts) {
         NextEtcdStart start = facts.nextStart();
         StartNote note =
-                noteAbout(start, facts.data()).filter(any -> mayBeUnread(start)).orElse(null);
+                noteAbout(start, facts.data()).filter(_ -> mayBeUnread(start)).orElse(null);
         if (note == null) {
             return StartVerdict.allows();
         }
@@ -135,7 +135,7 @@ public final class ForcedStartRules {
         String toReplace =
                 "if they can never have a quorum again, and this member must replace them, stop etcd on them first";
         return forcesNewCluster(start)
-                .filter(option -> !running.isEmpty())
+                .filter(_ -> !running.isEmpty())
                 .map(option -> HarmfulStartRules.refusal(option.problem()
                         .and("Other members of cluster " + cluster + " run at " + running)
                         .then(Fix.of(toReplace))));
@@ -144,7 +144,7 @@ public final class ForcedStartRules {
     /** Returns the cluster that the note must name from now on, or empty if the note needs no change. */
     public static Optional<ClusterId> toNote(StartFacts facts) {
         return forcesNewCluster(facts.nextStart())
-                .flatMap(option -> clusterOfData(facts))
+                .flatMap(_ -> clusterOfData(facts))
                 .filter(cluster -> mustNote(cluster, facts));
     }
 

@@ -50,7 +50,7 @@ public record PeerProxyRules(Map<String, String> variables) {
         String hosts = proxied.stream().map(url -> url.host().host()).distinct().collect(Collectors.joining(", "));
         boolean everywhere = proxied.stream().anyMatch(url -> url.host().isLocal());
         return spellingOf("HTTPS_PROXY")
-                .filter(any -> !proxied.isEmpty())
+                .filter(_ -> !proxied.isEmpty())
                 .map(proxy -> new HarmfulSetting(
                         proxy,
                         HarmfulSetting.Harm.MAY_ISOLATE,
@@ -64,7 +64,7 @@ public record PeerProxyRules(Map<String, String> variables) {
     private static Stream<PeerUrl> parsed(String url) {
         try {
             return Stream.of(PeerUrl.parse(url));
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             return Stream.empty();
         }
     }
@@ -111,7 +111,7 @@ public record PeerProxyRules(Map<String, String> variables) {
             return withPort.matches()
                     ? Integer.parseInt(withPort.group(2)) == url.port() && coversHost(withPort.group(1), url.host())
                     : entry.equals("*") || coversHost(entry, url.host());
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             return false;
         }
     }

@@ -91,7 +91,7 @@ public record RefusedOptionRules(EtcdOptions options, Optional<PeerUrl> formingU
         return checked.in(options)
                 .or(() -> empty)
                 .filter(it -> options.complete() || !it.isFlag())
-                .filter(it -> checked != CheckedOption.ENABLE_V2 || options.isOlderThan(6))
+                .filter(_ -> checked != CheckedOption.ENABLE_V2 || options.isOlderThan(6))
                 .flatMap(it -> checked.requirementUnmetBy(it, inFile)
                         .map(requirement -> exits(
                                 it.variable(),
@@ -112,7 +112,7 @@ public record RefusedOptionRules(EtcdOptions options, Optional<PeerUrl> formingU
                 .filter(it ->
                         it == CheckedOption.DISCOVERY_SRV || options.version().isPresent())
                 .flatMap(it -> it.in(options).stream())
-                .filter(any -> hasInitialCluster())
+                .filter(_ -> hasInitialCluster())
                 .map(it -> exits(
                         it.variable(),
                         "etcd exits if it gets both " + it.origin() + " and the initial cluster of the peers file",
@@ -169,7 +169,7 @@ public record RefusedOptionRules(EtcdOptions options, Optional<PeerUrl> formingU
                     ? url.host().isLocal() && !own.host().host().equals("127.0.0.1")
                     : !url.host().equals(own.host());
             return !url.differsOnlyInHost(own) || (isOtherHost && !own.host().isName());
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             return false;
         }
     }

@@ -33,7 +33,7 @@ public final class EtcdRollbackRules {
 
     /** The looks begin when the restart has ended, healthy or not. There is at least one. */
     public static Verdict after(boolean healthy, long oldProcess, List<Look> looks) {
-        Look last = looks.get(looks.size() - 1);
+        Look last = looks.getLast();
         if (last.process() == oldProcess && last.active()) {
             return Verdict.PUT_FILES_BACK;
         }

@@ -161,7 +161,7 @@ public record EtcdUnitRules(
     /** Returns the flags that etcd gets together with one of these variables. With a configuration file, it ignores both. */
     private static Stream<String> flagsBeside(Set<String> variables, InstalledUnit unit, String addedDropIn) {
         return unit.flagsOfEtcd(addedDropIn).stream()
-                .filter(any -> unit.configurationFiles(addedDropIn).isEmpty())
+                .filter(_ -> unit.configurationFiles(addedDropIn).isEmpty())
                 .filter(flag -> variables.contains(EtcdOption.variableOf(flag)))
                 .filter(flag -> !unit.mayUnset(EtcdOption.variableOf(flag), addedDropIn));
     }

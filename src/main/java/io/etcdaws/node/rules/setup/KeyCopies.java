@@ -78,7 +78,7 @@ public final class KeyCopies {
 
     /** The options with a copy in place of each original. */
     public static SetupOptions usedBy(SetupOptions options) {
-        return withPaths(options, (name, file) -> copyOf(file));
+        return withPaths(options, (_, file) -> copyOf(file));
     }
 
     /** The change gets the name and the path of each file. */

@@ -42,7 +42,7 @@ public record SettingChanges(Map<String, String> before, Map<String, String> aft
 
         /** Whether most members have the value of these settings. */
         boolean fits(Map<String, String> settings, StoredMemberFacts data) {
-            List<Set<String>> real = data.valuesOf(names.get(0));
+            List<Set<String>> real = data.valuesOf(names.getFirst());
             return 2
                             * real.stream()
                                     .filter(values -> values.contains(in(settings)))
@@ -52,13 +52,13 @@ public record SettingChanges(Map<String, String> before, Map<String, String> aft
 
         /** The setting as a member has it, if none has the value of these settings. */
         Optional<String> correctionOf(Map<String, String> settings, StoredMemberFacts data) {
-            List<String> real = data.valuesOf(names.get(0)).stream()
+            List<String> real = data.valuesOf(names.getFirst()).stream()
                     .flatMap(Set::stream)
                     .sorted()
                     .toList();
             return real.stream().anyMatch(in(settings)::equalsIgnoreCase)
                     ? Optional.empty()
-                    : real.stream().findFirst().map(value -> names.get(0) + "=" + value);
+                    : real.stream().findFirst().map(value -> names.getFirst() + "=" + value);
         }
     }
 
@@ -165,7 +165,7 @@ public record SettingChanges(Map<String, String> before, Map<String, String> aft
         Map<String, List<String>> byHarm = new LinkedHashMap<>();
         changed()
                 .forEach(name -> harmOf(name, data)
-                        .ifPresent(harm -> byHarm.computeIfAbsent(harm, any -> new ArrayList<>())
+                        .ifPresent(harm -> byHarm.computeIfAbsent(harm, _ -> new ArrayList<>())
                                 .add(name)));
         return byHarm.entrySet().stream()
                 .map(it -> "With this change of " + String.join(", ", it.getValue()) + ", " + it.getKey() + ". ")

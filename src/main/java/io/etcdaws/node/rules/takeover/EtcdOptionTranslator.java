@@ -46,7 +46,7 @@ public final class EtcdOptionTranslator {
         addDefault("listen-peer-urls", "http://localhost:2380");
         addDefault("listen-client-urls", "http://localhost:2379");
         addDefault("advertise-client-urls", "http://localhost:2379");
-        options.replaceAll((name, option) -> withAbsolutePaths(option));
+        options.replaceAll((_, option) -> withAbsolutePaths(option));
         options.values().stream()
                 .filter(option -> !option.name().matches(FOR_THE_FIRST_START + "|" + OF_THE_MEMBER))
                 .forEach(option ->

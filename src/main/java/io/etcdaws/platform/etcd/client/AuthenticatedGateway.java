@@ -78,7 +78,7 @@ record AuthenticatedGateway(TimedRequestSequence requests, String baseUrl, Strin
             // After any call, the current token is one that this member accepts.
             return tokens().of(baseUrl).isEmpty()
                     ? completedFuture(Optional.empty())
-                    : call("/auth/role/list", new EtcdJson()).handle((reply, failure) -> tokens().of(baseUrl));
+                    : call("/auth/role/list", new EtcdJson()).handle((_, _) -> tokens().of(baseUrl));
         }
         return logIn(requests.login().get()).exceptionally(failure -> {
             // Without quorum nobody can log in, but a member still accepts a token that it knows.
@@ -101,7 +101,7 @@ record AuthenticatedGateway(TimedRequestSequence requests, String baseUrl, Strin
         }
         CompletableFuture<Optional<Token>> replacement = new CompletableFuture<>();
         Cancellable timer = requests.after(LATE, () -> checkIssuer(issuer.get(), replacement));
-        sent.whenComplete((reply, failure) -> {
+        sent.whenComplete((_, _) -> {
             timer.cancel();
             replacement.complete(Optional.empty());
         });

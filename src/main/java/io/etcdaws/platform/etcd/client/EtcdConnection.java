@@ -46,11 +46,7 @@ import org.apache.pekko.stream.scaladsl.Framing.FramingException;
 import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A connection to etcd, for one request at a time. Thread-safe.
- *
- * <p>Callbacks on Pekko's futures use a named executor. Otherwise Java 17 starts a thread for each on small machines.
- */
+/** A connection to etcd, for one request at a time. Thread-safe. */
 final class EtcdConnection {
     private static final int LARGEST_BODY_BYTES = 1024 * 1024;
 
@@ -92,7 +88,7 @@ final class EtcdConnection {
         this.requests = running.first().first();
         this.end = running.second();
         running.first().second().thenRunAsync(() -> connected = true, system.executionContext());
-        end.whenCompleteAsync((done, failure) -> ended(failure), system.executionContext());
+        end.whenCompleteAsync((_, failure) -> ended(failure), system.executionContext());
     }
 
     /**
@@ -106,7 +102,7 @@ final class EtcdConnection {
         asked.set(now);
         if (!requests.offer(request).isEnqueued() || ended) {
             // The connection closed before the request.
-            end.whenCompleteAsync((done, failure) -> ended(failure), system.executionContext());
+            end.whenCompleteAsync((_, failure) -> ended(failure), system.executionContext());
         }
         return now.reply();
     }
@@ -185,7 +181,7 @@ final class EtcdConnection {
     void close() {
         try {
             requests.complete();
-        } catch (IllegalStateException alreadyClosed) {
+        } catch (IllegalStateException _) {
             // etcd may close it at any moment.
         }
     }

@@ -136,7 +136,7 @@ final class EtcdErrorClassifier {
                     .filter(text -> !text.isEmpty())
                     .findFirst()
                     .orElseGet(reply::excerpt);
-        } catch (EtcdException notJson) {
+        } catch (EtcdException _) {
             return reply.excerpt();
         }
     }

@@ -81,7 +81,7 @@ record GrpcCall(
                 .via(builder.http2WithPriorKnowledge())
                 .toMat(Sink.foreach(response::complete), Keep.both())
                 .run(connections.system());
-        connection.second().whenComplete((done, failure) -> response.completeExceptionally(explain(failure)));
+        connection.second().whenComplete((_, failure) -> response.completeExceptionally(explain(failure)));
         Runnable disconnect = () -> connection.first().complete(Optional.empty());
         return response.orTimeout(Math.min(LONGEST_START.toMillis(), longestSilence.toMillis()), TimeUnit.MILLISECONDS)
                 .exceptionally(failure -> {
@@ -92,7 +92,7 @@ record GrpcCall(
                     AtomicLong unread = new AtomicLong();
                     return closing(bytes(answer, unread), unread, disconnect);
                 })
-                .whenComplete((stream, failure) -> {
+                .whenComplete((_, failure) -> {
                     if (failure != null) {
                         disconnect.run();
                     }

@@ -82,7 +82,7 @@ public final class GrpcKeySpace implements KeySpace {
                 return;
             }
             from = page.last().concat(ZERO);
-            limit = Math.max(1, Math.min(Math.min(4 * limit, MOST_PAGE_KEYS), limit * PAGE_BYTES / page.bytes()));
+            limit = Math.clamp(Math.min(4 * limit, limit * PAGE_BYTES / page.bytes()), 1, MOST_PAGE_KEYS);
         }
     }
 
@@ -92,7 +92,7 @@ public final class GrpcKeySpace implements KeySpace {
                 .bytes(EtcdFieldNumbers.RANGE_REQUEST_KEY, first)
                 .bytes(EtcdFieldNumbers.RANGE_REQUEST_RANGE_END, end)
                 .number(EtcdFieldNumbers.RANGE_REQUEST_LIMIT, 1);
-        return range(request, answer -> readPage(answer, any -> {})).bytes() > 0;
+        return range(request, answer -> readPage(answer, _ -> {})).bytes() > 0;
     }
 
     /** See {@link EtcdErrorClassifier#needsTransaction}. The transaction has no condition, so it never takes the branch that deletes. */
@@ -262,7 +262,7 @@ public final class GrpcKeySpace implements KeySpace {
         try (DataInputStream answer = new DataInputStream(new BufferedInputStream(stream, 64 * 1024))) {
             answer.readByte();
             return reading.read(new ProtobufReader(answer, Integer.toUnsignedLong(answer.readInt())));
-        } catch (EOFException e) {
+        } catch (EOFException _) {
             throw new EtcdException(
                     EtcdException.Kind.BROKEN, member + " closed the connection before its answer was complete");
         } catch (IOException e) {

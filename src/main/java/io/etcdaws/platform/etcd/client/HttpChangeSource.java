@@ -46,8 +46,7 @@ public record HttpChangeSource(HttpEtcdClient client, EtcdEndpoint member) imple
 
     @Override
     public CompletionStage<KeysHash> hash(long revision) {
-        return client.preload(member, MaintenanceClient.LONGEST_CALL)
-                .thenCompose(loaded -> client.hash(member, revision));
+        return client.preload(member, MaintenanceClient.LONGEST_CALL).thenCompose(_ -> client.hash(member, revision));
     }
 
     @Override

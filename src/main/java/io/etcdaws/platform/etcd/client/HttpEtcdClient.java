@@ -143,7 +143,7 @@ public final class HttpEtcdClient implements MaintenanceClient {
         if (state instanceof PeerState.Serving serving) {
             dialects.computeIfPresent(
                     peer.clientUrl(),
-                    (url, known) ->
+                    (_, known) ->
                             known.version().text().equals(serving.versions().server()) ? known : null);
         }
     }
@@ -241,7 +241,7 @@ public final class HttpEtcdClient implements MaintenanceClient {
         // The users are read first, so that the snapshot holds at least what it says.
         return usersVersion(via, OptionalLong.empty())
                 .thenApply(OptionalLong::of)
-                .exceptionally(failure -> OptionalLong.empty())
+                .exceptionally(_ -> OptionalLong.empty())
                 .thenCompose(users -> timedStream(via).thenApply(it -> it.withUsersVersion(users)))
                 .thenCombine(quota, MemberSnapshot::withQuota);
     }
@@ -250,7 +250,7 @@ public final class HttpEtcdClient implements MaintenanceClient {
         Instant asked = Threads.wallClock();
         return EtcdCallFutures.optional(confirmed(via))
                 .thenCompose(quorum ->
-                        stream(via).thenApply(it -> it.timed(quorum.map(any -> asked), Threads.wallClock())));
+                        stream(via).thenApply(it -> it.timed(quorum.map(_ -> asked), Threads.wallClock())));
     }
 
     /** See {@link ChangeSource#usersVersion}. The metric is used, because etcd 3.4 has no call for this, and the later call is a write to the log. */
@@ -266,7 +266,7 @@ public final class HttpEtcdClient implements MaintenanceClient {
 
     /** Empty also if the member does not answer. */
     public CompletionStage<OptionalLong> quota(EtcdEndpoint of) {
-        return metrics(of).thenApply(MemberMetrics::quota).exceptionally(failure -> OptionalLong.empty());
+        return metrics(of).thenApply(MemberMetrics::quota).exceptionally(_ -> OptionalLong.empty());
     }
 
     /** The revision is read first, so that the snapshot holds at least what it says. */
@@ -296,7 +296,7 @@ public final class HttpEtcdClient implements MaintenanceClient {
                 .thenCompose(status -> status.database().inUse() < SMALL_DATABASE_BYTES
                         ? CompletableFuture.<Void>completedFuture(null)
                         : call(of, deadline, api -> v3(api, of).readDatabase()))
-                .exceptionally(failure -> null);
+                .exceptionally(_ -> null);
     }
 
     @Override
@@ -384,7 +384,7 @@ public final class HttpEtcdClient implements MaintenanceClient {
             return CompletableFuture.completedFuture(Optional.empty());
         }
         return call(scratch, LONGEST_CALL, api -> v3(api, scratch).requireRoot())
-                .handle((done, failure) -> {
+                .handle((_, failure) -> {
                     Optional<EtcdException> refusal =
                             Optional.ofNullable(failure).map(EtcdException::of);
                     if (refusal.isPresent() && refusal.get().kind() != Kind.DENIED) {
@@ -430,7 +430,7 @@ public final class HttpEtcdClient implements MaintenanceClient {
             Duration deadline,
             Function<VersionedEtcdApi, CompletionStage<T>> request) {
         TimedRequestSequence requests = new TimedRequestSequence(connections, purpose, deadline);
-        return api(clientPort(requests, via), via).thenCompose(request).whenComplete((answer, failure) -> {
+        return api(clientPort(requests, via), via).thenCompose(request).whenComplete((_, failure) -> {
             requests.close();
             if (failure != null && EtcdException.of(failure).kind() == Kind.UNSUPPORTED) {
                 // The member may run another version now.
@@ -456,7 +456,7 @@ public final class HttpEtcdClient implements MaintenanceClient {
 
     private <T> CompletionStage<T> ask(Duration deadline, Function<TimedRequestSequence, CompletionStage<T>> question) {
         TimedRequestSequence requests = new TimedRequestSequence(connections, Purpose.QUESTION, deadline);
-        return question.apply(requests).whenComplete((answer, failure) -> requests.close());
+        return question.apply(requests).whenComplete((_, _) -> requests.close());
     }
 
     private PeerPortClient peerPort(TimedRequestSequence requests, EtcdEndpoint at) {

@@ -32,7 +32,7 @@ record HttpReply(String from, int status, Optional<String> clusterId, Optional<S
     }
 
     <T> T readJson(Function<EtcdJson, T> reader) {
-        return read(reply -> reader.apply(EtcdJson.parse(body)));
+        return read(_ -> reader.apply(EtcdJson.parse(body)));
     }
 
     EtcdJson json() {

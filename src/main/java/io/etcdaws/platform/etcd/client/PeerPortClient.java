@@ -54,7 +54,7 @@ record PeerPortClient(TimedRequestSequence requests, String baseUrl, Set<Cluster
     CompletionStage<Boolean> connects() {
         Set<Kind> noConnection = Set.of(Kind.CONNECTION_REFUSED, Kind.NO_CONNECTION, Kind.TIMED_OUT);
         return get("/version")
-                .handle((reply, failure) -> failure == null
+                .handle((_, failure) -> failure == null
                         || !noConnection.contains(EtcdException.of(failure).kind()));
     }
 

@@ -68,7 +68,7 @@ record PeerProbe(TimedRequestSequence requests, ClientPortClient clientPort, Pee
     /** Asks a second question. Never completes if the first one is answered in time. */
     private <T> CompletionStage<T> ifFailedOrLate(CompletionStage<?> first, Supplier<CompletionStage<T>> second) {
         CompletableFuture<Boolean> needed = new CompletableFuture<>();
-        first.whenComplete((answer, failure) -> needed.complete(failure != null));
+        first.whenComplete((_, failure) -> needed.complete(failure != null));
         requests.after(LATE, () -> needed.complete(true));
         return needed.thenCompose(ask -> ask ? second.get() : new CompletableFuture<>());
     }
@@ -91,23 +91,23 @@ record PeerProbe(TimedRequestSequence requests, ClientPortClient clientPort, Pee
         CompletionStage<Boolean> healthy = EtcdCallFutures.branch(
                 confirmed,
                 // A list that a quorum has confirmed says the same as etcd's health check, which costs another request.
-                list -> completedFuture(!found.status().database().corrupt()),
+                _ -> completedFuture(!found.status().database().corrupt()),
                 // These two refusals say nothing about the quorum.
                 why -> why.kind() == Kind.DENIED || why.kind() == Kind.LEARNER
                         ? clientPort.healthy()
                         : completedFuture(false));
-        return collect(found, confirmed.exceptionallyCompose(failure -> local), healthy);
+        return collect(found, confirmed.exceptionallyCompose(_ -> local), healthy);
     }
 
     /** A learner lists the members only on its peer port. That list is needed only without a quorum, when no voter may be left to give one. */
     private CompletionStage<PeerState> readLearner(Found found) {
         CompletionStage<Boolean> health = found.status().leader().isEmpty()
                 ? completedFuture(false)
-                : clientPort.healthy().exceptionally(failure -> false);
+                : clientPort.healthy().exceptionally(_ -> false);
         // A learner keeps the name of a dead leader, and its health check may then use up the time of the probe.
         CompletionStage<List<Member>> list = peerPort.readClusterInfo()
                 .thenApply(info -> info.cluster().equals(found.status().cluster()) ? info.members() : List.<Member>of())
-                .exceptionally(failure -> List.of());
+                .exceptionally(_ -> List.of());
         return health.thenCompose(healthy -> healthy
                 ? completedFuture(serving(found, List.of(), true))
                 : list.thenApply(members -> serving(found, members, false)));
@@ -116,9 +116,8 @@ record PeerProbe(TimedRequestSequence requests, ClientPortClient clientPort, Pee
     private static CompletionStage<PeerState> collect(
             Found found, CompletionStage<MemberList> list, CompletionStage<Boolean> health) {
         return list.thenApply(MemberList::members)
-                .exceptionally(failure -> List.of())
-                .thenCombine(
-                        health.exceptionally(failure -> false), (members, healthy) -> serving(found, members, healthy));
+                .exceptionally(_ -> List.of())
+                .thenCombine(health.exceptionally(_ -> false), (members, healthy) -> serving(found, members, healthy));
     }
 
     private static Serving serving(Found found, List<Member> members, boolean healthy) {

@@ -80,7 +80,7 @@ final class TimedRequestSequence {
             }
             open.add(exchange);
         }
-        return exchange.reply.whenComplete((reply, failure) -> forget(exchange));
+        return exchange.reply.whenComplete((_, _) -> forget(exchange));
     }
 
     Optional<Login> login() {

@@ -45,8 +45,8 @@ final class UnixSocketTransport extends ClientTransport {
                         THREAD, () -> flowOf(open(directory.resolve(host + ":" + port))))
                 .result();
         return Flow.completionStageFlow(connected)
-                .mapMaterializedValue(any ->
-                        connected.thenApply(flow -> new OutgoingConnection(new Http.OutgoingConnection(name, name))));
+                .mapMaterializedValue(
+                        _ -> connected.thenApply(_ -> new OutgoingConnection(new Http.OutgoingConnection(name, name))));
     }
 
     private static SocketChannel open(Path socket) throws ConnectException {

@@ -260,7 +260,7 @@ record V3Api(TimedRequestSequence requests, String baseUrl, String grpcUrl, Dial
             CompletionStage<Void> ended = completedFuture(null);
             for (EtcdJson alarm : reply.json().objects("alarms").toList()) {
                 if (selected.test(alarm)) {
-                    ended = ended.thenCompose(before -> run("/maintenance/alarm", alarm.put("action", "DEACTIVATE")));
+                    ended = ended.thenCompose(_ -> run("/maintenance/alarm", alarm.put("action", "DEACTIVATE")));
                 }
             }
             return ended;
@@ -284,7 +284,7 @@ record V3Api(TimedRequestSequence requests, String baseUrl, String grpcUrl, Dial
                 .thenCompose(attempt -> attempt.flatMap(LockAttempt::taken).isPresent()
                         ? put
                         // Releases an unused lease at once.
-                        : unlock(lock).exceptionally(failure -> null).thenCompose(released -> put));
+                        : unlock(lock).exceptionally(_ -> null).thenCompose(_ -> put));
     }
 
     private static String holderIn(EtcdJson answer) {
@@ -304,7 +304,7 @@ record V3Api(TimedRequestSequence requests, String baseUrl, String grpcUrl, Dial
     }
 
     private CompletionStage<Void> run(String path, EtcdJson request) {
-        return call(path, request).thenAccept(reply -> {});
+        return call(path, request).thenAccept(_ -> {});
     }
 
     private CompletionStage<HttpReply> call(String path, EtcdJson request) {

@@ -84,7 +84,7 @@ public record Credentials(
     private static Stream<X509Certificate> certificate(SSLSession session) {
         try {
             return Stream.of((X509Certificate) session.getPeerCertificates()[0]);
-        } catch (SSLPeerUnverifiedException e) {
+        } catch (SSLPeerUnverifiedException _) {
             return Stream.empty();
         }
     }

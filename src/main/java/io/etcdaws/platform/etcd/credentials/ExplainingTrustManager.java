@@ -70,7 +70,7 @@ final class ExplainingTrustManager extends X509ExtendedTrustManager {
                 certificate.verify(authority.getPublicKey());
             }
             return true;
-        } catch (GeneralSecurityException e) {
+        } catch (GeneralSecurityException _) {
             return false;
         }
     }

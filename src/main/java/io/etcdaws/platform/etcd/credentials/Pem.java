@@ -68,7 +68,7 @@ public record Pem(Path file, String text) {
             Object key = parser.readObject();
             return new JcaPEMKeyConverter()
                     .getPrivateKey(key instanceof PEMKeyPair pair ? pair.getPrivateKeyInfo() : (PrivateKeyInfo) key);
-        } catch (IOException | RuntimeException e) {
+        } catch (IOException | RuntimeException _) {
             throw invalid("a private key that is incomplete, or of an unsupported type");
         }
     }
@@ -91,7 +91,7 @@ public record Pem(Path file, String text) {
     private byte[] der(Block block) throws CredentialsException {
         try {
             return Base64.getMimeDecoder().decode(block.body());
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             throw invalid("a block '" + block.label() + "' that is not base64");
         }
     }

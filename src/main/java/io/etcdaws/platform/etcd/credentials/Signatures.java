@@ -27,7 +27,7 @@ public final class Signatures {
             signer.initVerify(verifying);
             signer.update(sample);
             return signer.verify(signature);
-        } catch (GeneralSecurityException e) {
+        } catch (GeneralSecurityException _) {
             return false;
         }
     }

@@ -96,15 +96,15 @@ final class TlsContextFactory {
                 chain.stream().filter(it -> Signatures.belongTogether(it, key)).toList();
         if (owned.isEmpty()) {
             throw new CredentialsException("the key in " + keyFile + " does not belong to the certificate in "
-                    + certFile + " (" + subjectOf(chain.get(0)) + ")");
+                    + certFile + " (" + subjectOf(chain.getFirst()) + ")");
         }
-        if (!owned.contains(chain.get(0))) {
+        if (!owned.contains(chain.getFirst())) {
             throw new CredentialsException("the first certificate in " + certFile
                     + " must be the client certificate, followed by its intermediates; it belongs to "
-                    + subjectOf(chain.get(0)));
+                    + subjectOf(chain.getFirst()));
         }
-        warnUnlessValid(certFile, chain.get(0));
-        warnUnlessForClients(certFile, chain.get(0));
+        warnUnlessValid(certFile, chain.getFirst());
+        warnUnlessForClients(certFile, chain.getFirst());
         return new ClientKeyManager(chain, key);
     }
 
@@ -139,7 +139,7 @@ final class TlsContextFactory {
                         "the certificate in " + file
                                 + " lacks the extended key usage clientAuth, so an etcd that checks its clients refuses it. Issue it again with that usage");
             }
-        } catch (GeneralSecurityException e) {
+        } catch (GeneralSecurityException _) {
             warnings.add("the extended key usage of the certificate in " + file + " cannot be read");
         }
     }

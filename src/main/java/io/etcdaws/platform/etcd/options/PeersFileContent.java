@@ -151,7 +151,7 @@ public final class PeersFileContent {
                 PeerUrl.parse(entry.peerUrl());
                 return;
             }
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException _) {
             // Reported below.
         }
         throw new InvalidPeersFileValueException("the peer URL " + PeersFileFormat.inJson(entry.peerUrl())

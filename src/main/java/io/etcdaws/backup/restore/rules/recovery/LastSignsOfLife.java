@@ -31,7 +31,7 @@ public record LastSignsOfLife(List<SignOfLife> signs, List<MemberPlacement> memb
     }
 
     public Optional<SignOfLife> latest() {
-        return signs.stream().reduce((earlier, later) -> later);
+        return signs.stream().reduce((_, later) -> later);
     }
 
     /** Returns how long a sign is kept, which is as long as it can prove that data without the latest writes is recent. */
