@@ -12,7 +12,7 @@ import io.etcdaws.health.server.PrometheusMetrics;
 import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.model.OwnDataAgreement;
 import io.etcdaws.model.advice.ManualPage;
-import io.etcdaws.model.check.Condition;
+import io.etcdaws.model.check.Finding;
 import io.etcdaws.model.etcd.SnapshotId;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.etcd.credentials.Credentials.Expiry;
@@ -73,7 +73,7 @@ class DocumentationTest {
     void explainsEveryCondition() throws IOException {
         assertExplained(
                 "operate/monitoring.md",
-                Stream.of(Condition.Kind.values()).map(kind -> "`" + kind.name().toLowerCase(Locale.ROOT) + "`"));
+                Stream.of(Finding.Kind.values()).map(kind -> "`" + kind.name().toLowerCase(Locale.ROOT) + "`"));
     }
 
     @Test

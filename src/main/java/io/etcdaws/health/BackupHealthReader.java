@@ -18,8 +18,8 @@ import io.etcdaws.model.ObservedCluster;
 import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.advice.Fix;
-import io.etcdaws.model.check.Condition;
-import io.etcdaws.model.check.Condition.Kind;
+import io.etcdaws.model.check.Finding;
+import io.etcdaws.model.check.Finding.Kind;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
@@ -116,12 +116,12 @@ public record BackupHealthReader(
     }
 
     /** Empty for a directory, and for a bucket that keeps versions. */
-    public static Optional<Condition> checkVersioning(URI location, SnapshotStore store) {
+    public static Optional<Finding> checkVersioning(URI location, SnapshotStore store) {
         String bucket = String.valueOf(location.getAuthority());
         try {
             return store.versions().isEmpty() || store.versions().get().areKept()
                     ? Optional.empty()
-                    : Optional.of(new Condition(
+                    : Optional.of(new Finding(
                             Kind.NO_VERSIONING,
                             "the bucket " + bucket
                                     + " keeps no versions, so one node or one mistake can destroy all backups",
@@ -129,7 +129,7 @@ public record BackupHealthReader(
                                     "if a stack has created it, update the stack. Otherwise give it a rule that lets noncurrent versions expire, and run",
                                     ExternalCommand.enableVersioning(bucket))));
         } catch (IOException e) {
-            return Optional.of(new Condition(
+            return Optional.of(new Finding(
                     Kind.CHECK_SKIPPED,
                     "cannot tell whether the bucket " + bucket + " keeps versions: " + e.getMessage(),
                     Fix.of(

@@ -11,7 +11,7 @@ import io.etcdaws.health.server.ManagementServer;
 import io.etcdaws.membership.peersfile.ActivityLock;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
-import io.etcdaws.model.check.Condition;
+import io.etcdaws.model.check.Finding;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.platform.config.Settings;
 import io.etcdaws.platform.http.JdkHttpCaller;
@@ -37,7 +37,7 @@ public record PeriodicModeStatus(
     record Shown(String kind, @Nullable String subject, String message, List<Fix.Shown> advice) {}
 
     /** Without those of a kind that this version does not know. */
-    public Optional<List<Condition>> open() {
+    public Optional<List<Finding>> open() {
         return Optional.ofNullable(conditions)
                 .map(all -> all.stream().flatMap(PeriodicModeStatus::parse).toList());
     }
@@ -72,13 +72,14 @@ public record PeriodicModeStatus(
         return spans.isEmpty() || told.endsInGap() ? Optional.empty() : Optional.of(new RestorableRanges(spans, false));
     }
 
-    private static Stream<Condition> parse(Shown shown) {
-        return Stream.of(Condition.Kind.values())
+    private static Stream<Finding> parse(Shown shown) {
+        return Stream.of(Finding.Kind.values())
                 .filter(kind -> kind.name().replace('_', '-').equalsIgnoreCase(shown.kind()))
-                .map(kind -> new Condition(
+                .map(kind -> new Finding(
                         kind,
                         Optional.ofNullable(shown.subject()),
                         new Problem(shown.message(), Fix.from(shown.advice())),
+                        kind.check(),
                         kind.rank()));
     }
 

@@ -14,7 +14,6 @@ import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeerState.Serving;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.aws.InstanceId;
-import io.etcdaws.model.check.Condition;
 import io.etcdaws.model.check.Finding;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.model.tag.AutomaticRecoveryRecord;
@@ -146,7 +145,7 @@ record StatusReport(HealthCheckInput input) {
                 diagnosis.distinct().stream().map(Finding::shown).toList());
         // The text is for a reader in a hurry.
         List<Problem> problems = diagnosis.distinct().stream()
-                .filter(it -> it.rank() != Condition.Rank.CONSEQUENCE)
+                .filter(it -> it.rank() != Finding.Rank.CONSEQUENCE)
                 .map(Finding::problem)
                 .toList();
         return CommandReport.of(

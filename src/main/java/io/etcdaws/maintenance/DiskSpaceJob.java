@@ -7,7 +7,7 @@ import io.etcdaws.model.ObservedCluster;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.Fix;
-import io.etcdaws.model.check.Condition;
+import io.etcdaws.model.check.Finding;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.etcd.client.MaintenanceClient;
@@ -33,10 +33,10 @@ public record DiskSpaceJob(JobDependencies dependencies, LocalDatabaseDirectory 
 
     private static final Logger log = LoggerFactory.getLogger(DiskSpaceJob.class);
 
-    public record State(List<Condition> conditions, Optional<Told> told) {}
+    public record State(List<Finding> conditions, Optional<Told> told) {}
 
     /** What the other nodes can read in etcd. */
-    record Told(MemberId member, Optional<Condition> shortage) {}
+    record Told(MemberId member, Optional<Finding> shortage) {}
 
     @Override
     public State initial() {
@@ -64,10 +64,10 @@ public record DiskSpaceJob(JobDependencies dependencies, LocalDatabaseDirectory 
 
     private UnaryOperator<State> check(State before, Observation seen, ClusterView view, MemberId member) {
         DiskSpaceReader space = new DiskSpaceReader(dependencies.client(), disk);
-        Optional<Condition> leftovers = deleteLeftovers(space, seen);
-        Optional<Condition> shortage =
+        Optional<Finding> leftovers = deleteLeftovers(space, seen);
+        Optional<Finding> shortage =
                 DefragmentationDiskSpace.of(seen, disk.freeBytes(), Set.of()).condition(view);
-        List<Condition> found =
+        List<Finding> found =
                 Stream.concat(shortage.stream(), leftovers.stream()).toList();
         Optional<Told> told = Optional.of(new Told(member, shortage));
         try {
@@ -83,22 +83,22 @@ public record DiskSpaceJob(JobDependencies dependencies, LocalDatabaseDirectory 
     }
 
     /** The service's unit may keep it from writing in etcd's data directory. */
-    private Optional<Condition> deleteLeftovers(DiskSpaceReader space, Observation seen) {
+    private Optional<Finding> deleteLeftovers(DiskSpaceReader space, Observation seen) {
         try {
             space.deleteLeftovers(seen, dependencies.own(seen));
         } catch (EtcdException e) {
             log.debug("etcd may be defragmenting: {}", e.detail());
         } catch (IOException e) {
-            Condition failed = JobFailure.failed(
+            Finding failed = JobFailure.failed(
                     NAME, "cannot delete what a failed defragmentation has left: " + FileErrors.describe(e));
-            return Optional.of(new Condition(
+            return Optional.of(new Finding(
                     failed.kind(), failed.message(), Fix.of("defragment again on this node", EtcdAwsCommand.DEFRAG)));
         }
         return Optional.empty();
     }
 
     @Override
-    public List<Condition> conditions(State state) {
+    public List<Finding> conditions(State state) {
         return state.conditions();
     }
 }

@@ -5,7 +5,7 @@ import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
-import io.etcdaws.model.check.Condition;
+import io.etcdaws.model.check.Finding;
 import io.etcdaws.model.etcd.EtcdEndpoint;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.platform.etcd.EtcdException;
@@ -43,7 +43,7 @@ public record DiskSpaceReader(MaintenanceClient client, LocalDatabaseDirectory d
     }
 
     /** Makes or withdraws the report of this node's member, and deletes those of members that have gone. */
-    public void report(EtcdEndpoint via, MemberId own, Optional<Condition> shortage, ClusterView view) {
+    public void report(EtcdEndpoint via, MemberId own, Optional<Finding> shortage, ClusterView view) {
         Set<MemberId> reported = reports(via);
         if (shortage.isPresent() && !reported.contains(own)) {
             EtcdException.await(client.put(via, REPORTS + own, shortage.get().message()));

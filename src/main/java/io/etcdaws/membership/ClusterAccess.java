@@ -14,7 +14,7 @@ import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.InstanceState;
 import io.etcdaws.model.aws.LocalNode;
-import io.etcdaws.model.check.Condition;
+import io.etcdaws.model.check.Finding;
 import io.etcdaws.model.etcd.EtcdEndpoint;
 import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.platform.CommandFailedException;
@@ -75,7 +75,7 @@ public final class ClusterAccess {
     private final Settings settings;
     private final HttpEtcdClient client;
     private final Set<InstanceId> terminated = new HashSet<>();
-    private final Set<Condition.Kind> ownWork = ConcurrentHashMap.newKeySet();
+    private final Set<Finding.Kind> ownWork = ConcurrentHashMap.newKeySet();
     private boolean hasCredentials;
     private @Nullable AwsGroupSource aws;
     private @Nullable Running running;
@@ -124,12 +124,12 @@ public final class ClusterAccess {
     }
 
     /** From now on, the command causes these conditions itself, so it does not warn of them. */
-    public void expect(Condition.Kind... kinds) {
+    public void expect(Finding.Kind... kinds) {
         ownWork.addAll(List.of(kinds));
     }
 
     /** Returns the warning for a condition. It does not advise the command that is already running. */
-    private Optional<Problem> warningOf(Condition condition, CommandSession session) {
+    private Optional<Problem> warningOf(Finding condition, CommandSession session) {
         if (ownWork.contains(condition.kind())) {
             return Optional.empty();
         }

@@ -3,7 +3,7 @@ package io.etcdaws.membership;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.Fix;
-import io.etcdaws.model.check.Condition;
+import io.etcdaws.model.check.Finding;
 import io.etcdaws.model.tag.OperatorPause;
 import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
@@ -20,7 +20,7 @@ import java.util.List;
 public record PausePlan(OperatorPause pause, Observation seen) {
 
     public static PausePlan of(Duration length, String reason, CommandSession session) throws CommandFailedException {
-        ClusterAccess.of(session).expect(Condition.Kind.PAUSED);
+        ClusterAccess.of(session).expect(Finding.Kind.PAUSED);
         Observation seen = ClusterAccess.of(session).observe();
         String user = session.environment()
                 .getOrDefault("SUDO_USER", ProcessUser.name())

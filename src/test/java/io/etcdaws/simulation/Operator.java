@@ -7,7 +7,7 @@ import io.etcdaws.membership.rules.decision.Decision.Wait;
 import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.aws.InstanceId;
-import io.etcdaws.model.check.Condition;
+import io.etcdaws.model.check.Finding;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.simulation.aws.SimulatedInstance;
 import io.etcdaws.simulation.checker.Excuse;
@@ -89,7 +89,7 @@ public final class Operator {
                 .forEach(world.aws::terminate);
     }
 
-    void react(SimulatedInstance machine, Decision decision, List<Condition> conditions) {
+    void react(SimulatedInstance machine, Decision decision, List<Finding> conditions) {
         if (decision.reason().rule() == Rule.JOIN_CLUSTER && world.time.now() > world.plan.quietAt() + 60_000) {
             terminateDetachedWithOldData();
         }
@@ -98,7 +98,7 @@ public final class Operator {
                 // Without --once, the service manager starts a second cluster again after each stop.
                 || (decision.reason().rule() == Rule.REFUSE_SECOND_CLUSTER && !world.plan.decidesStarts())
                 || (decision instanceof Wait wait && wait.until() == Until.SAFE)
-                || conditions.stream().anyMatch(condition -> condition.kind() == Condition.Kind.VOID_BOOTSTRAP)
+                || conditions.stream().anyMatch(condition -> condition.kind() == Finding.Kind.VOID_BOOTSTRAP)
                 || !world.plan.dataSeen();
         if (!stuck || world.time.now() <= world.plan.quietAt() + 20_000) {
             return;

@@ -9,7 +9,7 @@ import io.etcdaws.backup.rules.jobs.BackupFacts;
 import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.ObservedCluster;
-import io.etcdaws.model.check.Condition;
+import io.etcdaws.model.check.Finding;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.time.MonotonicTime;
 import io.etcdaws.platform.etcd.EtcdException;
@@ -201,7 +201,7 @@ public final class RecordChangesJob implements BackupJob<RecordChangesJob.State>
     }
 
     @Override
-    public List<Condition> conditions(State state) {
+    public List<Finding> conditions(State state) {
         return state.failure().map(it -> JobFailure.failed(NAME, it.reason())).stream()
                 .toList();
     }

@@ -6,7 +6,7 @@ import io.etcdaws.backup.rules.RecorderState;
 import io.etcdaws.backup.rules.RecordingHealth;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.model.PeerState;
-import io.etcdaws.model.check.Condition;
+import io.etcdaws.model.check.Finding;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.time.MonotonicTime;
 import java.io.IOException;
@@ -158,7 +158,7 @@ public record RestorableRangesJob(BackupJobDependencies dependencies) implements
     }
 
     @Override
-    public List<Condition> conditions(State state) {
+    public List<Finding> conditions(State state) {
         return state.health().flatMap(RecordingHealth::condition).stream().toList();
     }
 

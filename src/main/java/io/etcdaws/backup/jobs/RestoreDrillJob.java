@@ -13,7 +13,7 @@ import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.ObservedCluster;
 import io.etcdaws.model.advice.Problem;
-import io.etcdaws.model.check.Condition;
+import io.etcdaws.model.check.Finding;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.SnapshotId;
 import io.etcdaws.model.time.MonotonicTime;
@@ -201,7 +201,7 @@ public record RestoreDrillJob(BackupJobDependencies dependencies) implements Bac
     }
 
     @Override
-    public List<Condition> conditions(State state) {
+    public List<Finding> conditions(State state) {
         return state
                 .failure()
                 .map(BackupStatus::drillFailed)

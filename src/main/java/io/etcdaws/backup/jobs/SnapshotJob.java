@@ -15,7 +15,7 @@ import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.ObservedCluster;
-import io.etcdaws.model.check.Condition;
+import io.etcdaws.model.check.Finding;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.SnapshotId;
 import io.etcdaws.model.time.MonotonicTime;
@@ -270,7 +270,7 @@ public record SnapshotJob(BackupJobDependencies dependencies) implements BackupJ
     }
 
     @Override
-    public List<Condition> conditions(State state) {
+    public List<Finding> conditions(State state) {
         return state.backups().flatMap(BackupStatus::condition).stream().toList();
     }
 

@@ -5,8 +5,8 @@ import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.advice.ProblemText;
-import io.etcdaws.model.check.Condition;
-import io.etcdaws.model.check.Condition.Kind;
+import io.etcdaws.model.check.Finding;
+import io.etcdaws.model.check.Finding.Kind;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -19,13 +19,12 @@ import java.util.Optional;
  * @param newest the newest good snapshot; empty if there is none, or if the location could not be read yet
  * @param condition what an operator should do about them, if anything
  */
-public record BackupStatus(
-        Optional<String> location, Optional<SnapshotPosition> newest, Optional<Condition> condition) {
+public record BackupStatus(Optional<String> location, Optional<SnapshotPosition> newest, Optional<Finding> condition) {
     /** No snapshot location is configured. */
     public static final BackupStatus NOT_CONFIGURED = new BackupStatus(
             Optional.empty(),
             Optional.empty(),
-            Optional.of(new Condition(
+            Optional.of(new Finding(
                     Kind.NO_BACKUPS,
                     "there are no backups of etcd's data",
                     "set etcd-aws.snapshot.location (ETCD_AWS_SNAPSHOT_LOCATION), for example to s3://bucket/prefix")));
@@ -49,7 +48,7 @@ public record BackupStatus(
         boolean outdated = newest.map(snapshot -> Duration.between(snapshot.takenAt(), now))
                 .map(age -> age.compareTo(interval.multipliedBy(MISSED)) >= 0)
                 .orElse(problem.isPresent());
-        Optional<Condition> condition =
+        Optional<Finding> condition =
                 outdated ? Optional.of(failing(newest, problem)) : failedDrill.map(BackupStatus::drillFailed);
         return new BackupStatus(Optional.of(location), newest, condition);
     }
@@ -59,24 +58,24 @@ public record BackupStatus(
         return new BackupStatus(
                 location,
                 newest,
-                condition.map(_ -> new Condition(
+                condition.map(_ -> new Finding(
                         Kind.BACKUPS_FAILING,
                         "backups are failing, because the newest snapshot cannot be read: " + why,
                         Fix.of("correct this, then run a drill", EtcdAwsCommand.VERIFY_SNAPSHOT))));
     }
 
-    public static Condition drillFailed(String why) {
-        return new Condition(
+    public static Finding drillFailed(String why) {
+        return new Finding(
                 Kind.DRILL_FAILED,
                 "a snapshot could not be restored in a drill: " + why,
                 Fix.of("correct this, then run a drill", EtcdAwsCommand.VERIFY_SNAPSHOT));
     }
 
     /** The fix is that of the cause. A drill needs a new snapshot, because the cluster may have compacted its history. */
-    public static Condition drillSkipped(Problem why) {
+    public static Finding drillSkipped(Problem why) {
         Fix own = why.reworded(ProblemText::withoutRerun).fix();
         Fix first = own.isEmpty() ? Fix.of("correct this") : own;
-        return new Condition(
+        return new Finding(
                 Kind.DRILL_SKIPPED,
                 "the backup is not proven, because the restore drill was skipped: " + why.text(),
                 own.commands().contains(EtcdAwsCommand.VERIFY_SNAPSHOT)
@@ -85,11 +84,11 @@ public record BackupStatus(
                                 .then("then run a drill", EtcdAwsCommand.VERIFY_SNAPSHOT));
     }
 
-    private static Condition failing(Optional<SnapshotPosition> newest, Optional<String> problem) {
+    private static Finding failing(Optional<SnapshotPosition> newest, Optional<String> problem) {
         String since = newest.map(snapshot ->
                         "the last snapshot is from " + snapshot.takenAt().truncatedTo(ChronoUnit.SECONDS))
                 .orElse("there is no snapshot yet");
-        return new Condition(
+        return new Finding(
                 Kind.BACKUPS_FAILING,
                 "backups are failing, and " + since + ": " + problem.orElse("no node saves snapshots"),
                 problem.isPresent()

@@ -4,8 +4,8 @@ import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.advice.Fix;
-import io.etcdaws.model.check.Condition;
-import io.etcdaws.model.check.Condition.Kind;
+import io.etcdaws.model.check.Finding;
+import io.etcdaws.model.check.Finding.Kind;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -64,7 +64,7 @@ public record RecordingHealth(
     }
 
     /** What an operator should do about it, if anything. */
-    public Optional<Condition> condition() {
+    public Optional<Finding> condition() {
         Duration limit = PATIENCE.plus(interval);
         boolean late = behind.filter(it -> it.compareTo(limit) > 0).isPresent();
         boolean failing =
@@ -73,7 +73,7 @@ public record RecordingHealth(
             String what = late
                     ? "the backup of the changes is more than " + ObservationText.duration(limit) + " behind"
                     : "this node cannot record the changes";
-            return Optional.of(new Condition(
+            return Optional.of(new Finding(
                     Kind.RECORDING_BEHIND,
                     what + failure.map(it -> ": " + it.reason()).orElse(""),
                     failure.isPresent()
@@ -84,7 +84,7 @@ public record RecordingHealth(
         return restorable
                 .filter(RestorableRanges::endsInGap)
                 .flatMap(RestorableRanges::last)
-                .map(span -> new Condition(
+                .map(span -> new Finding(
                         Kind.RECORDING_GAP,
                         "the recorded changes have a gap, so nothing after revision " + span.lastRevision()
                                 + " can be restored until there is a new snapshot",

@@ -11,8 +11,8 @@ import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.ManualPage;
 import io.etcdaws.model.advice.Problem;
-import io.etcdaws.model.check.Condition;
-import io.etcdaws.model.check.Condition.Kind;
+import io.etcdaws.model.check.Finding;
+import io.etcdaws.model.check.Finding.Kind;
 import io.etcdaws.model.check.HealthCheckName;
 import java.time.Duration;
 import java.time.Instant;
@@ -39,8 +39,8 @@ record BackupChecks(HealthCheckInput input, Stored stored, FindingCollector foun
                             .orElse("no recording was found; it needs snapshots, periodic mode and changes.interval"));
             drill();
             stored.bucket()
-                    .ifPresent(it ->
-                            found.on(HealthCheckName.BUCKET).add(it.kind(), it.problem(), Condition.Rank.WARNING));
+                    .ifPresent(
+                            it -> found.on(HealthCheckName.BUCKET).add(it.kind(), it.problem(), Finding.Rank.WARNING));
             bucket().ifPresent(_ ->
                     found.pass(HealthCheckName.BUCKET, "it keeps deleted and overwritten files as versions"));
         } else if (!input.leavesBackupToMembers()) {

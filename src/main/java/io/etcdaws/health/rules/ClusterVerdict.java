@@ -9,7 +9,7 @@ import io.etcdaws.model.Observation;
 import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeerState.Serving;
-import io.etcdaws.model.check.Condition.Kind;
+import io.etcdaws.model.check.Finding.Kind;
 import java.util.List;
 import java.util.Optional;
 

@@ -17,8 +17,8 @@ import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.ManualPage;
 import io.etcdaws.model.aws.Instance;
-import io.etcdaws.model.check.Condition;
-import io.etcdaws.model.check.Condition.Kind;
+import io.etcdaws.model.check.Finding;
+import io.etcdaws.model.check.Finding.Kind;
 import io.etcdaws.model.check.HealthCheckName;
 import io.etcdaws.model.etcd.DatabaseStatus;
 import io.etcdaws.model.etcd.EtcdVersion;
@@ -58,7 +58,7 @@ record EtcdChecks(HealthCheckInput input, Observation seen, Metrics metrics, Fin
             group.add(
                     Kind.QUOTAS_DIFFER,
                     smaller.problem().after("etcd will soon refuse writes, because "),
-                    Condition.Rank.CAUSE);
+                    Finding.Rank.CAUSE);
         }
     }
 

@@ -3,7 +3,7 @@ package io.etcdaws.health.rules;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.ManualPage;
-import io.etcdaws.model.check.Condition.Kind;
+import io.etcdaws.model.check.Finding.Kind;
 import io.etcdaws.model.check.HealthCheckName;
 import io.etcdaws.model.etcd.EtcdVersion;
 import java.util.Map;

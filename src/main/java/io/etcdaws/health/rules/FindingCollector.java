@@ -3,10 +3,9 @@ package io.etcdaws.health.rules;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
-import io.etcdaws.model.check.Condition;
-import io.etcdaws.model.check.Condition.Kind;
-import io.etcdaws.model.check.Condition.Rank;
 import io.etcdaws.model.check.Finding;
+import io.etcdaws.model.check.Finding.Kind;
+import io.etcdaws.model.check.Finding.Rank;
 import io.etcdaws.model.check.FindingCauses;
 import io.etcdaws.model.check.HealthCheckName;
 import java.util.ArrayList;
@@ -49,7 +48,7 @@ public record FindingCollector(
 
     public void add(Kind kind, Problem problem, Rank rank) {
         HealthCheckName check = line.orElse(kind.check());
-        all.add(new Finding(kind, isLocal(kind, check) ? node : group, problem, check, rank));
+        all.add(new Finding(kind, Optional.of(isLocal(kind, check) ? node : group), problem, check, rank));
     }
 
     private static boolean isLocal(Kind kind, HealthCheckName check) {
@@ -71,7 +70,7 @@ public record FindingCollector(
         add(kind, new Problem(text, fix), Rank.WARNING);
     }
 
-    public void report(Condition condition) {
+    public void report(Finding condition) {
         Problem own = condition.problem();
         Problem problem = condition.kind() == Kind.HARMFUL_SETTING ? own.after("on this node, ") : own;
         condition.subject().map(this::about).orElse(this).add(condition.kind(), problem, condition.rank());

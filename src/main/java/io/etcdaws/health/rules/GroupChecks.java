@@ -12,7 +12,7 @@ import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.LifecycleTransition;
 import io.etcdaws.model.aws.LocalNode;
 import io.etcdaws.model.aws.ScalingProcess;
-import io.etcdaws.model.check.Condition.Kind;
+import io.etcdaws.model.check.Finding.Kind;
 import io.etcdaws.model.check.HealthCheckName;
 import java.util.List;
 import java.util.Map;

@@ -7,8 +7,8 @@ import io.etcdaws.membership.rules.comparison.MemberDataComparison;
 import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.advice.Problem;
-import io.etcdaws.model.check.Condition;
-import io.etcdaws.model.check.Condition.Kind;
+import io.etcdaws.model.check.Finding;
+import io.etcdaws.model.check.Finding.Kind;
 import io.etcdaws.model.etcd.EtcdVersion;
 import io.etcdaws.proxy.rules.ProxyRouting;
 import java.util.ArrayList;
@@ -70,15 +70,15 @@ public record HealthCheckInput(
     }
 
     /** Returns the conditions that this process finds, and those that only periodic mode can find. */
-    List<Condition> conditions() {
-        List<Condition> found = new ArrayList<>(
+    List<Finding> conditions() {
+        List<Finding> found = new ArrayList<>(
                 isMember() ? ConditionDetector.of(seen, policy) : ConditionDetector.fromOutside(seen, policy));
         if (facts.stored().isKnownTo(policy.role())) {
             facts.stored().backups().condition().ifPresent(found::add);
             facts.stored().recording().flatMap(RecordingHealth::condition).ifPresent(found::add);
         }
-        Stream<Condition> told = facts.periodic().open().orElse(List.of()).stream()
-                .filter(it -> it.kind().source() == Condition.Source.PERIODIC_MODE && mayStillHold(it.kind()))
+        Stream<Finding> told = facts.periodic().open().orElse(List.of()).stream()
+                .filter(it -> it.kind().source() == Finding.Source.PERIODIC_MODE && mayStillHold(it.kind()))
                 .filter(it -> found.stream().noneMatch(own -> own.kind() == it.kind()));
         return Stream.concat(found.stream(), told).toList();
     }

@@ -10,8 +10,8 @@ import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.ManualPage;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.aws.LifecycleTransition;
-import io.etcdaws.model.check.Condition;
-import io.etcdaws.model.check.Condition.Kind;
+import io.etcdaws.model.check.Finding;
+import io.etcdaws.model.check.Finding.Kind;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.model.etcd.SnapshotId;
 import java.time.Duration;
@@ -92,7 +92,7 @@ public final class HealthChecks {
             Optional<Problem> unsafeNeighbor,
             Optional<LostBackupFiles> loss,
             Optional<RecordingHealth> recording,
-            Optional<Condition> bucket,
+            Optional<Finding> bucket,
             Set<MemberId> differing,
             Optional<String> problem) {
         public static Stored unread(BackupStatus backups, Optional<String> problem) {

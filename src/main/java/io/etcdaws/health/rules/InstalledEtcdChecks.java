@@ -5,8 +5,8 @@ import io.etcdaws.model.PeerState.Serving;
 import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
-import io.etcdaws.model.check.Condition;
-import io.etcdaws.model.check.Condition.Kind;
+import io.etcdaws.model.check.Finding;
+import io.etcdaws.model.check.Finding.Kind;
 import io.etcdaws.model.etcd.EtcdVersion;
 import java.util.Optional;
 
@@ -51,6 +51,6 @@ record InstalledEtcdChecks(Observation seen, HealthCheckInput.InstalledEtcd etcd
                 .add(
                         Kind.WRONG_ETCD,
                         new Problem(finding, fix),
-                        seen.ownEtcd() instanceof Serving ? Condition.Rank.WARNING : Condition.Rank.FAULT);
+                        seen.ownEtcd() instanceof Serving ? Finding.Rank.WARNING : Finding.Rank.FAULT);
     }
 }

@@ -14,8 +14,8 @@ import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.ManualPage;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
-import io.etcdaws.model.check.Condition;
-import io.etcdaws.model.check.Condition.Kind;
+import io.etcdaws.model.check.Finding;
+import io.etcdaws.model.check.Finding.Kind;
 import io.etcdaws.model.check.HealthCheckName;
 import java.time.Duration;
 import java.time.Instant;
@@ -65,7 +65,7 @@ record MachineChecks(HealthCheckInput input, Observation seen, Machine machine, 
 
     private void checkExpiry(String file, Instant expiry) {
         Instant now = input.facts().now();
-        Optional<Condition> expires = ConditionDetector.ofCertificates(file, expiry, now);
+        Optional<Finding> expires = ConditionDetector.ofCertificates(file, expiry, now);
         if (expires.isPresent()) {
             found.report(expires.get());
         } else if (file.equals(ConditionDetector.OWN_AUTHORITY) && expiry.isBefore(now.plus(TIME_TO_ROTATE))) {

@@ -16,7 +16,7 @@ import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.aws.Instance;
-import io.etcdaws.model.check.Condition.Kind;
+import io.etcdaws.model.check.Finding.Kind;
 import io.etcdaws.model.check.HealthCheckName;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;

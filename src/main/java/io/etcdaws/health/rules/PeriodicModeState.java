@@ -5,8 +5,8 @@ import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
-import io.etcdaws.model.check.Condition;
-import io.etcdaws.model.check.Condition.Kind;
+import io.etcdaws.model.check.Finding;
+import io.etcdaws.model.check.Finding.Kind;
 import io.etcdaws.model.check.HealthCheckName;
 import io.etcdaws.model.etcd.MemberId;
 import java.util.List;
@@ -19,16 +19,16 @@ import java.util.Optional;
  * @param member the one whose data this node had in its last observation, if that is known
  */
 public record PeriodicModeState(
-        boolean runs, Optional<List<Condition>> open, Optional<Problem> fault, Optional<MemberId> member) {
+        boolean runs, Optional<List<Finding>> open, Optional<Problem> fault, Optional<MemberId> member) {
     /** The node runs only one-shot mode, or this machine looks at the group from outside. */
     public static final PeriodicModeState NOT_USED =
             new PeriodicModeState(false, Optional.empty(), Optional.empty(), Optional.empty());
 
-    public static PeriodicModeState running(Optional<List<Condition>> open) {
+    public static PeriodicModeState running(Optional<List<Finding>> open) {
         return new PeriodicModeState(true, open, Optional.empty(), Optional.empty());
     }
 
-    public static PeriodicModeState failing(Optional<List<Condition>> open, String reason) {
+    public static PeriodicModeState failing(Optional<List<Finding>> open, String reason) {
         Fix fix = Fix.of(
                 "correct this, and wait for the next round. If only periodic mode keeps failing, restart it",
                 ExternalCommand.RESTART_PERIODIC_MODE.here());

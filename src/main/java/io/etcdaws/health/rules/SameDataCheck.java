@@ -6,8 +6,8 @@ import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.Fix;
-import io.etcdaws.model.check.Condition;
-import io.etcdaws.model.check.Condition.Kind;
+import io.etcdaws.model.check.Finding;
+import io.etcdaws.model.check.Finding.Kind;
 import io.etcdaws.model.check.HealthCheckName;
 import io.etcdaws.model.etcd.EtcdVersion;
 import io.etcdaws.model.etcd.Member;
@@ -50,7 +50,7 @@ public final class SameDataCheck {
     }
 
     /** Periodic mode knows more about a difference than one comparison, but {@code doctor} must show the present. */
-    static boolean overrules(Condition condition, HealthCheckInput input) {
+    static boolean overrules(Finding condition, HealthCheckInput input) {
         return condition.kind() == Kind.DATA_DIFFERS
                 && input.comparison()
                         .filter(it -> input.doctor().isPresent()
@@ -61,7 +61,7 @@ public final class SameDataCheck {
     static void run(HealthCheckInput input, FindingCollector found) {
         Optional<ClusterView> view = input.seen().clusters().view();
         Optional<MemberDataComparison> comparison = input.comparison();
-        Optional<Condition> difference = comparison.flatMap(MemberDataComparison::condition);
+        Optional<Finding> difference = comparison.flatMap(MemberDataComparison::condition);
         List<Member> agreeing = comparison.map(MemberDataComparison::majority).orElse(List.of());
         if (difference.isPresent()) {
             found.report(difference.get());

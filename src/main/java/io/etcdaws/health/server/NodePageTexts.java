@@ -8,7 +8,7 @@ import io.etcdaws.health.page.Severity;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Decision.Progress;
 import io.etcdaws.model.Observation;
-import io.etcdaws.model.check.Condition;
+import io.etcdaws.model.check.Finding;
 import io.etcdaws.platform.Version;
 import java.time.Duration;
 
@@ -28,7 +28,7 @@ final class NodePageTexts {
                                 it.reason(), it.lasting().toSeconds()))
                         .orElse(null),
                 health.condition()
-                        .filter(it -> it.kind() == Condition.Kind.RECORDING_BEHIND)
+                        .filter(it -> it.kind() == Finding.Kind.RECORDING_BEHIND)
                         .isPresent(),
                 health.restorable()
                         .map(it -> it.spans().stream().map(NodePageTexts::span).toList())

@@ -25,9 +25,8 @@ import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.aws.TerminationNotice;
-import io.etcdaws.model.check.Condition;
-import io.etcdaws.model.check.Condition.Kind;
 import io.etcdaws.model.check.Finding;
+import io.etcdaws.model.check.Finding.Kind;
 import io.etcdaws.model.check.HealthCheckName;
 import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.time.MonotonicTime;
@@ -88,7 +87,7 @@ public final class NodeStatusTracker implements RoundListener {
         conditions.listen(this::conditionsChanged);
     }
 
-    private synchronized void conditionsChanged(List<Condition> begun, List<Condition> ended) {
+    private synchronized void conditionsChanged(List<Finding> begun, List<Finding> ended) {
         timeline.conditionsChanged(begun, ended, clock.wallClock());
         shown = Optional.empty();
     }
@@ -192,7 +191,7 @@ public final class NodeStatusTracker implements RoundListener {
         List<Finding> known = found.diagnose(timeline.verdict(), checked).findings();
         Stream.concat(conditions.all().stream(), problemsOfPeriodicMode().stream())
                 .filter(more -> known.stream().noneMatch(it -> it.kind() == more.kind()))
-                .forEach(more -> (more.kind().source() == Condition.Source.DIAGNOSIS
+                .forEach(more -> (more.kind().source() == Finding.Source.DIAGNOSIS
                                 ? found.on(HealthCheckName.PERIODIC_MODE)
                                 : found)
                         .report(more));
@@ -208,22 +207,22 @@ public final class NodeStatusTracker implements RoundListener {
                         policy.ifPresent(it -> new NodeChecks(seen, it, decision, false, Map.of(), found).run()));
     }
 
-    private List<Condition> problemsOfPeriodicMode() {
-        List<Condition> problems = new ArrayList<>();
+    private List<Finding> problemsOfPeriodicMode() {
+        List<Finding> problems = new ArrayList<>();
         observed.flatMap(RoundResult::decision)
                 .filter(decision -> NodePageTexts.needsHelp(decision, PageHeadline.of(timeline.verdict())))
-                .ifPresent(it -> problems.add(new Condition(NodeChecks.kindOf(it), it.problem())));
+                .ifPresent(it -> problems.add(new Finding(NodeChecks.kindOf(it), it.problem())));
         last.filter(round -> round.failed() && round.decision().isEmpty())
-                .ifPresent(it -> problems.add(new Condition(
+                .ifPresent(it -> problems.add(new Finding(
                         Kind.ROUND_FAILED,
                         "the last round failed: " + it.result(),
                         Fix.of("find the cause", EtcdAwsCommand.DOCTOR))));
         problem.map(it -> "the new configuration is invalid, so the old one is still used: " + it)
-                .ifPresent(text -> problems.add(new Condition(Kind.CONFIGURATION_INVALID, text, "correct it")));
+                .ifPresent(text -> problems.add(new Finding(Kind.CONFIGURATION_INVALID, text, "correct it")));
         notice().filter(it -> it.kind() != TerminationNotice.Kind.WARM_POOL)
                 .map(it -> "this instance is terminating: " + it.detail())
-                .ifPresent(text ->
-                        problems.add(new Condition(Kind.TERMINATING, text, JoinEligibilityRules.FIX_IF_LEAVING)));
+                .ifPresent(
+                        text -> problems.add(new Finding(Kind.TERMINATING, text, JoinEligibilityRules.FIX_IF_LEAVING)));
         return problems;
     }
 
@@ -267,13 +266,13 @@ public final class NodeStatusTracker implements RoundListener {
         return Json.text(json);
     }
 
-    private String subjectOf(Condition condition) {
+    private String subjectOf(Finding condition) {
         FindingCollector found = FindingCollector.in(observed.flatMap(RoundResult::observation));
         found.report(condition);
-        return found.all().getFirst().subject();
+        return found.all().getFirst().subject().orElseThrow();
     }
 
-    private JsonObject condition(Condition condition) {
+    private JsonObject condition(Finding condition) {
         JsonObject json = new JsonObject();
         json.add("kind", Json.tree(condition.kind()));
         json.addProperty("subject", subjectOf(condition));

@@ -6,10 +6,8 @@ import io.etcdaws.model.Observation;
 import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
-import io.etcdaws.model.check.Condition;
-import io.etcdaws.model.check.Condition.Kind;
 import io.etcdaws.model.check.Finding;
-import io.etcdaws.model.check.HealthCheckName;
+import io.etcdaws.model.check.Finding.Kind;
 import io.etcdaws.model.time.MonotonicTime;
 import io.etcdaws.platform.files.FileErrors;
 import java.time.Duration;
@@ -63,7 +61,7 @@ public final class PageChecks {
         Problem problem = new Problem(
                 "the checks could not run: " + FileErrors.describe(failure),
                 Fix.of("run them yourself", EtcdAwsCommand.DOCTOR));
-        return List.of(new Finding(
-                Kind.CHECK_FAILED, seen.self().id().value(), problem, HealthCheckName.NODE, Condition.Rank.FAULT));
+        return List.of(
+                new Finding(Kind.CHECK_FAILED, problem).about(seen.self().id().value()));
     }
 }

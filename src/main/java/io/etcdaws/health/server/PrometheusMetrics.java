@@ -16,7 +16,7 @@ import io.etcdaws.model.Observation;
 import io.etcdaws.model.ObservedCluster;
 import io.etcdaws.model.OwnDataAgreement;
 import io.etcdaws.model.PeerState;
-import io.etcdaws.model.check.Condition;
+import io.etcdaws.model.check.Finding;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.model.time.MonotonicTime;
@@ -323,10 +323,9 @@ public final class PrometheusMetrics implements RoundListener {
     }
 
     private void reportConditions(GaugeWithCallback.Callback gauge) {
-        List<Condition.Kind> open =
-                conditions.all().stream().map(Condition::kind).toList();
-        Stream.of(Condition.Kind.values())
-                .filter(kind -> kind.source() != Condition.Source.DIAGNOSIS)
+        List<Finding.Kind> open = conditions.all().stream().map(Finding::kind).toList();
+        Stream.of(Finding.Kind.values())
+                .filter(kind -> kind.source() != Finding.Source.DIAGNOSIS)
                 .forEach(kind -> gauge.call(open.contains(kind) ? 1 : 0, kind.label()));
     }
 

@@ -12,7 +12,7 @@ import io.etcdaws.membership.report.MembershipAuditRecord;
 import io.etcdaws.membership.round.ports.RoundResult;
 import io.etcdaws.membership.rules.decision.DecisionReason;
 import io.etcdaws.model.Observation;
-import io.etcdaws.model.check.Condition;
+import io.etcdaws.model.check.Finding;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
@@ -140,7 +140,7 @@ final class TimelineRecorder {
         }
     }
 
-    void conditionsChanged(List<Condition> begun, List<Condition> ended, Instant now) {
+    void conditionsChanged(List<Finding> begun, List<Finding> ended, Instant now) {
         begun.forEach(it -> events.add(now, Topic.ALERT, it.message(), "To fix: " + it.fix()));
         ended.forEach(
                 it -> events.add(now, Topic.ALERT, "resolved: " + it.message(), "the last check no longer found it"));

@@ -4,7 +4,7 @@ import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.ObservedCluster;
-import io.etcdaws.model.check.Condition;
+import io.etcdaws.model.check.Finding;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
 import java.util.Map;
@@ -71,13 +71,13 @@ public record DefragmentationDiskSpace(Map<MemberId, Long> measured, Set<MemberI
     }
 
     /** Of this node's disk. The text has no numbers, so that logs do not repeat it. */
-    public Optional<Condition> condition(ClusterView view) {
+    public Optional<Finding> condition(ClusterView view) {
         return view.members().stream()
                 .filter(member -> measured.containsKey(member.id())
                         && shortage(member, view).isPresent())
                 .findFirst()
-                .map(own -> new Condition(
-                        Condition.Kind.DISK_NEARLY_FULL,
+                .map(own -> new Finding(
+                        Finding.Kind.DISK_NEARLY_FULL,
                         "the disk of " + own
                                 + " has no room for a second copy of etcd's data, so its database cannot be defragmented",
                         FIX));

@@ -16,7 +16,7 @@ import io.etcdaws.model.Observation;
 import io.etcdaws.model.ObservedCluster;
 import io.etcdaws.model.OwnDataAgreement;
 import io.etcdaws.model.PeerState;
-import io.etcdaws.model.check.Condition;
+import io.etcdaws.model.check.Finding;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.model.time.MonotonicTime;
 import io.etcdaws.platform.config.Settings;
@@ -174,7 +174,7 @@ public record CompareDataJob(
     }
 
     @Override
-    public List<Condition> conditions(State state) {
+    public List<Finding> conditions(State state) {
         return state.findings().condition().stream().toList();
     }
 

@@ -17,7 +17,7 @@ import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.EarlierStart;
 import io.etcdaws.model.StoppedEtcdExamination;
 import io.etcdaws.model.aws.InstanceId;
-import io.etcdaws.model.check.Condition;
+import io.etcdaws.model.check.Finding;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.InitialCluster;
@@ -115,7 +115,7 @@ public final class MachineLocalFiles implements LocalFiles {
         return found(examiner.etcdRuns(), Optional.empty());
     }
 
-    private Contents found(boolean etcdRuns, Optional<Condition> expiring) {
+    private Contents found(boolean etcdRuns, Optional<Finding> expiring) {
         EtcdData.Inspection inspection = data.inspect();
         if (!inspection.warning().equals(warned)) {
             inspection.warning().ifPresent(log::warn);

@@ -18,7 +18,7 @@ import io.etcdaws.model.LastSnapshotState;
 import io.etcdaws.model.LastSnapshotState.Attempt;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PromotionCheckResult;
-import io.etcdaws.model.check.Condition;
+import io.etcdaws.model.check.Finding;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.platform.ExitCode;
 import java.time.Duration;
@@ -250,7 +250,7 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
             observer.tell(basis.withFullProbes());
             return this;
         }
-        List<Condition> conditions = reporter.observed(seen, basis.files());
+        List<Finding> conditions = reporter.observed(seen, basis.files());
         GroupObservationHistory history =
                 found.history().with(found.history().placements().after(seen));
         known = known.decided(seen, decision, conditions, history);

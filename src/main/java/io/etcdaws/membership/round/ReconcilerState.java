@@ -15,7 +15,7 @@ import io.etcdaws.model.Observation;
 import io.etcdaws.model.OwnMemberFinder;
 import io.etcdaws.model.PromotionCheckResult;
 import io.etcdaws.model.aws.TerminationNotice;
-import io.etcdaws.model.check.Condition;
+import io.etcdaws.model.check.Finding;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.time.MonotonicTime;
 import java.time.Duration;
@@ -45,7 +45,7 @@ record ReconcilerState(
     record Progress(
             long number, MonotonicTime startedAt, boolean followsConverged, boolean urgent, boolean finishing) {}
 
-    record Decided(long round, Observation seen, Decision decision, List<Condition> conditions) {}
+    record Decided(long round, Observation seen, Decision decision, List<Finding> conditions) {}
 
     static ReconcilerState atStart(Optional<ClusterId> seenEarlier, boolean hasBackup) {
         return new ReconcilerState(
@@ -109,7 +109,7 @@ record ReconcilerState(
 
     /** Returns the state after a decision. The decision has taken all reports into account, so the round is no longer urgent. */
     ReconcilerState decided(
-            Observation seen, Decision decision, List<Condition> conditions, GroupObservationHistory learned) {
+            Observation seen, Decision decision, List<Finding> conditions, GroupObservationHistory learned) {
         return new ReconcilerState(
                 new Progress(round.number(), round.startedAt(), round.followsConverged(), false, false),
                 learned.with(ChangeTurnRules.after(learned.waits(), decision, seen.now())),

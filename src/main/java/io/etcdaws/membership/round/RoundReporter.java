@@ -11,7 +11,7 @@ import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.membership.rules.start.StartFacts;
 import io.etcdaws.membership.rules.start.StartVerdict;
 import io.etcdaws.model.Observation;
-import io.etcdaws.model.check.Condition;
+import io.etcdaws.model.check.Finding;
 import io.etcdaws.model.time.MonotonicTime;
 import io.etcdaws.platform.jobs.OpenConditions;
 import java.time.Duration;
@@ -43,9 +43,9 @@ final class RoundReporter {
     }
 
     /** Logs an observation, and publishes and returns the conditions that need attention, including those of this node's files. */
-    List<Condition> observed(Observation seen, LocalFiles.Contents files) {
+    List<Finding> observed(Observation seen, LocalFiles.Contents files) {
         logger.logObservation(seen);
-        List<Condition> found = new ArrayList<>(ConditionDetector.of(seen, ports.policy()));
+        List<Finding> found = new ArrayList<>(ConditionDetector.of(seen, ports.policy()));
         files.expiring().ifPresent(found::add);
         ports.reports().conditions().set(OpenConditions.OF_ROUNDS, found);
         return List.copyOf(found);

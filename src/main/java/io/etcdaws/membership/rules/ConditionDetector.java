@@ -29,9 +29,9 @@ import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.InstanceSighting;
-import io.etcdaws.model.check.Condition;
-import io.etcdaws.model.check.Condition.Kind;
-import io.etcdaws.model.check.Condition.Rank;
+import io.etcdaws.model.check.Finding;
+import io.etcdaws.model.check.Finding.Kind;
+import io.etcdaws.model.check.Finding.Rank;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.EtcdVersion;
 import io.etcdaws.model.etcd.HostAddress;
@@ -62,7 +62,7 @@ public final class ConditionDetector {
 
     private final Observation observation;
     private final ScalingGroup group;
-    private final List<Condition> conditions = new ArrayList<>();
+    private final List<Finding> conditions = new ArrayList<>();
 
     private ConditionDetector(Observation observation) {
         this.observation = observation;
@@ -70,7 +70,7 @@ public final class ConditionDetector {
     }
 
     /** Returns all conditions, sorted by kind and message. A proxy only reports several clusters; its members report the rest. */
-    public static List<Condition> of(Observation observation, DecisionPolicy policy) {
+    public static List<Finding> of(Observation observation, DecisionPolicy policy) {
         ConditionDetector conditions = new ConditionDetector(observation);
         conditions.checkSeveralClusters();
         if (policy.role() == Role.MEMBER) {
@@ -80,12 +80,12 @@ public final class ConditionDetector {
             conditions.conditions.addAll(new HarmfulStartRules(observation, policy).conditions());
         }
         return conditions.conditions.stream()
-                .sorted(Comparator.comparing(Condition::kind).thenComparing(Condition::message))
+                .sorted(Comparator.comparing(Finding::kind).thenComparing(Finding::message))
                 .toList();
     }
 
     /** Returns the conditions that the members report about the whole cluster, for a machine that is not a member. */
-    public static List<Condition> fromOutside(Observation observation, DecisionPolicy policy) {
+    public static List<Finding> fromOutside(Observation observation, DecisionPolicy policy) {
         ConditionDetector conditions = new ConditionDetector(observation);
         conditions.checkSeveralClusters();
         conditions.checkAsMember(policy);
@@ -93,14 +93,15 @@ public final class ConditionDetector {
     }
 
     /** Returns a condition if the earliest expiry in a certificate file is within three weeks. Nodes renew their own certificates months before. */
-    public static Optional<Condition> ofCertificates(String file, Instant expiry, Instant now) {
+    public static Optional<Finding> ofCertificates(String file, Instant expiry, Instant now) {
         boolean hasExpired = expiry.isBefore(now);
         String when = hasExpired
                 ? " expired on " + expiry + "; connections that need it fail"
                 : " expires on " + expiry + "; then nodes and clients cannot connect";
         Problem problem = new Problem("a certificate in " + file + when, fixOfCertificate(file, hasExpired));
         Rank rank = hasExpired ? Rank.CAUSE : Rank.FAULT;
-        return Optional.of(new Condition(Kind.CERTIFICATE_EXPIRES, Optional.empty(), problem, rank))
+        return Optional.of(new Finding(
+                        Kind.CERTIFICATE_EXPIRES, Optional.empty(), problem, Kind.CERTIFICATE_EXPIRES.check(), rank))
                 .filter(_ -> expiry.isBefore(now.plus(TIME_TO_RENEW)));
     }
 
@@ -122,7 +123,7 @@ public final class ConditionDetector {
         checkTagRefused();
         checkTagReadable();
         checkEtcdHangs();
-        EtcdExitAdvice.in(observation).ifPresent(exit -> conditions.add(new Condition(Kind.ETCD_EXITS, exit)));
+        EtcdExitAdvice.in(observation).ifPresent(exit -> conditions.add(new Finding(Kind.ETCD_EXITS, exit)));
         if (observation.peers(Serving.class).anyMatch(peer -> peer.database().corrupt())) {
             // All members then count as not healthy.
             reportCorruption();
@@ -204,7 +205,7 @@ public final class ConditionDetector {
 
     private void checkSeveralClusters() {
         DuplicateEtcdIds.in(observation)
-                .forEach(duplicates -> conditions.add(new Condition(Kind.SEVERAL_CLUSTERS, duplicates.problem())));
+                .forEach(duplicates -> conditions.add(new Finding(Kind.SEVERAL_CLUSTERS, duplicates.problem())));
         Set<ClusterId> clusters = group.clusters(observation.peers(), observation.self());
         if (clusters.size() > 1) {
             add(
@@ -265,7 +266,7 @@ public final class ConditionDetector {
         Optional<InstanceSighting> sighting = observation.sightingOf(member);
         if (sighting.filter(known -> DeadMemberRemovalRules.isForeign(member, known))
                 .isPresent()) {
-            conditions.add(new Condition(
+            conditions.add(new Finding(
                             Kind.FOREIGN_MEMBER,
                             member + " belongs to no instance",
                             Fix.of(
@@ -280,7 +281,7 @@ public final class ConditionDetector {
                 && observation.instanceOf(member).isEmpty()
                 && view.stateOf(member) instanceof Serving;
         if (outside) {
-            conditions.add(new Condition(
+            conditions.add(new Finding(
                             Kind.OUTSIDE_GROUP,
                             member + " serves, but its instance " + instance.get() + " is not in group " + group.name(),
                             Fix.of(
@@ -300,8 +301,7 @@ public final class ConditionDetector {
         }
         Optional<SmallerQuota> smaller = SmallerQuota.in(view).filter(SmallerQuota::explainsShortage);
         if (smaller.isPresent()) {
-            conditions.add(
-                    new Condition(Kind.NO_SPACE, smaller.get().problem().after("etcd refuses writes, because ")));
+            conditions.add(new Finding(Kind.NO_SPACE, smaller.get().problem().after("etcd refuses writes, because ")));
         } else {
             add(
                     Kind.NO_SPACE,
@@ -408,7 +408,7 @@ public final class ConditionDetector {
                     Problem problem = UnfinishedRestore.in(observation)
                             .map(it -> it.problem().after(finding + ", and "))
                             .orElse(new Problem(finding, Fix.of(ObservationText.toChangeTag(tag, view.id()))));
-                    conditions.add(new Condition(Kind.TAG_DIFFERS, problem));
+                    conditions.add(new Finding(Kind.TAG_DIFFERS, problem));
                 });
     }
 
@@ -430,6 +430,6 @@ public final class ConditionDetector {
     }
 
     private void add(Kind kind, String message, Fix fix) {
-        conditions.add(new Condition(kind, message, fix));
+        conditions.add(new Finding(kind, message, fix));
     }
 }

@@ -29,7 +29,7 @@ import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.ManualPage;
 import io.etcdaws.model.advice.Problem;
-import io.etcdaws.model.check.Condition;
+import io.etcdaws.model.check.Finding;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.EtcdVersion;
 import io.etcdaws.model.etcd.FreeDiskSpace;
@@ -145,21 +145,21 @@ public final class RebuildMemberRules {
     }
 
     /** Reports bad data, with a fix for the operator if the member is not rebuilt. */
-    public static Optional<Condition> condition(Observation observation, DecisionPolicy policy) {
+    public static Optional<Finding> condition(Observation observation, DecisionPolicy policy) {
         return of(observation, policy).map(RebuildMemberRules::condition);
     }
 
-    private Condition condition() {
+    private Finding condition() {
         if (flaw.kind() == Flaw.Kind.SHORT_LOG) {
             return ShortWalRules.condition(flaw, observation);
         }
         Optional<Problem> obstacle = cluster.isEmpty()
                 ? Optional.of(withoutQuorum())
                 : OwnMemberFinder.in(cluster.get(), observation).flatMap(own -> findObstacle(own, cluster.get()));
-        return obstacle.map(it ->
-                        new Condition(Condition.Kind.BAD_DATA, it.after(problem() + ". It is not rebuilt, because ")))
-                .orElseGet(() -> new Condition(
-                        Condition.Kind.BAD_DATA,
+        return obstacle.map(
+                        it -> new Finding(Finding.Kind.BAD_DATA, it.after(problem() + ". It is not rebuilt, because ")))
+                .orElseGet(() -> new Finding(
+                        Finding.Kind.BAD_DATA,
                         problem(),
                         Fix.of(
                                 "nothing; etcd-aws rebuilds the member. If etcd is stopped, start it",

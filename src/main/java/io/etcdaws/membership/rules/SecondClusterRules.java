@@ -20,7 +20,7 @@ import io.etcdaws.model.PeerState;
 import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.Fix;
-import io.etcdaws.model.check.Condition;
+import io.etcdaws.model.check.Finding;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.EtcdConfigFile;
 import io.etcdaws.model.etcd.EtcdConfigFile.Source;
@@ -98,7 +98,7 @@ public record SecondClusterRules(Identity own, Observation observation) {
         return of(observation, policy).flatMap(it -> it.find().map(found -> it.keepDown(found, policy)));
     }
 
-    public static Optional<Condition> condition(Observation observation, DecisionPolicy policy) {
+    public static Optional<Finding> condition(Observation observation, DecisionPolicy policy) {
         return of(observation, policy)
                 .flatMap(SecondClusterRules::find)
                 .or(() -> observation
@@ -106,8 +106,8 @@ public record SecondClusterRules(Identity own, Observation observation) {
                         .nextStart()
                         .configFile()
                         .filter(file -> file.source() == Source.UNIT)
-                        .map(file -> new Condition(
-                                Condition.Kind.SECOND_CLUSTER,
+                        .map(file -> new Finding(
+                                Finding.Kind.SECOND_CLUSTER,
                                 file.finding()
                                         + ". That file has no initial-cluster, so etcd forms a cluster of its own",
                                 file.fix())));
@@ -129,11 +129,11 @@ public record SecondClusterRules(Identity own, Observation observation) {
                 .map(own -> new SecondClusterRules(own, observation));
     }
 
-    private Optional<Condition> find() {
+    private Optional<Finding> find() {
         return besideGroupsCluster()
                 .or(this::formedAgainstDecision)
-                .map(why -> new Condition(
-                        Condition.Kind.SECOND_CLUSTER,
+                .map(why -> new Finding(
+                        Finding.Kind.SECOND_CLUSTER,
                         why + configFile().map(file -> ". " + file.finding()).orElse(""),
                         WAYS_OUT.after(configFile()
                                 .map(file -> file.fix() + ". Then, ")
@@ -142,7 +142,7 @@ public record SecondClusterRules(Identity own, Observation observation) {
     }
 
     /** Returns a finding if the data is disputed, and nothing proves that it is the group's. That no other cluster answers proves nothing. */
-    private Optional<Condition> disputedWithoutProof() {
+    private Optional<Finding> disputedWithoutProof() {
         boolean servesWithoutIt = others().anyMatch(peer -> peer.cluster().equals(own.cluster())
                 && peer instanceof PeerState.Serving serving
                 && serving.apartFromAlarm().healthy());
@@ -154,8 +154,8 @@ public record SecondClusterRules(Identity own, Observation observation) {
         Fix toAccept = Fix.of(
                 "only if this node has the group's data, set the group's tag (group.cluster-tag) to " + own.cluster());
         return findDispute()
-                .map(why -> new Condition(
-                        Condition.Kind.SECOND_CLUSTER,
+                .map(why -> new Finding(
+                        Finding.Kind.SECOND_CLUSTER,
                         "the data on this node belongs to cluster " + own.cluster() + ", " + why,
                         WAYS_OUT.then(toAccept)));
     }
@@ -220,7 +220,7 @@ public record SecondClusterRules(Identity own, Observation observation) {
                         + " alone, although the peers file lists other members");
     }
 
-    private Decision keepDown(Condition found, DecisionPolicy policy) {
+    private Decision keepDown(Finding found, DecisionPolicy policy) {
         DecisionReason reason = Rule.REFUSE_SECOND_CLUSTER.because(
                 found.message(), ObservationText.ownData(observation.dataDirectory()));
         if (policy.periodic().isPresent() && etcdRuns()) {

@@ -1,15 +1,12 @@
 package io.etcdaws.model.check;
 
-import static java.util.function.Predicate.not;
-
 import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.Fix;
-import io.etcdaws.model.check.Condition.Kind;
-import io.etcdaws.model.check.Condition.Rank;
+import io.etcdaws.model.check.Finding.Kind;
+import io.etcdaws.model.check.Finding.Rank;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
@@ -84,24 +81,13 @@ public final class FindingCauses {
         return relate(
                 found,
                 cause -> cause.check() == HealthCheckName.NODES || OF_MEMBERS.contains(cause.kind())
-                        ? cause.subject()
+                        ? cause.subject().orElseThrow()
                         : "the check '" + cause.check() + "'");
     }
 
     /** The same for the conditions. A consequence stays among them, so it keeps its metric and its alert. */
-    public static List<Condition> relateConditions(List<Condition> open) {
-        List<Finding> found = open.stream()
-                .map(it -> new Finding(
-                        it.kind(),
-                        it.subject().orElse(""),
-                        it.problem(),
-                        it.kind().check(),
-                        it.rank()))
-                .toList();
-        return relate(found, cause -> "the condition " + cause.kind().label()).stream()
-                .map(it -> new Condition(
-                        it.kind(), Optional.of(it.subject()).filter(not(String::isEmpty)), it.problem(), it.rank()))
-                .toList();
+    public static List<Finding> relateConditions(List<Finding> open) {
+        return relate(open, cause -> "the condition " + cause.kind().label());
     }
 
     private static List<Finding> relate(List<Finding> found, Function<Finding, String> name) {
@@ -144,8 +130,8 @@ public final class FindingCauses {
 
     /** A recovery has read the backup's files, so it knows better than the checks whether a plain restore works. */
     private static boolean knowsBetterRestore(Finding recovery, Finding outage) {
-        Fix own = outage.problem().fix();
-        return recovery.problem().fix().commands().stream()
+        Fix own = outage.fix();
+        return recovery.fix().commands().stream()
                         .anyMatch(it -> EtcdAwsCommand.isNamed(it, "snapshot restore")
                                 && !it.words().equals(EtcdAwsCommand.RESTORE_LATEST.words()))
                 && own.commands().contains(EtcdAwsCommand.RESTORE_LATEST)

@@ -1,6 +1,6 @@
 package io.etcdaws.platform.jobs;
 
-import io.etcdaws.model.check.Condition;
+import io.etcdaws.model.check.Finding;
 import io.etcdaws.model.time.MonotonicTime;
 import io.etcdaws.platform.config.Settings;
 import java.time.Duration;
@@ -64,7 +64,7 @@ public interface Job<S, C extends JobContext> {
     }
 
     /** Returns what needs an operator's attention. */
-    default List<Condition> conditions(S state) {
+    default List<Finding> conditions(S state) {
         return List.of();
     }
 

@@ -2,7 +2,7 @@ package io.etcdaws.platform.jobs;
 
 import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.advice.Fix;
-import io.etcdaws.model.check.Condition;
+import io.etcdaws.model.check.Finding;
 import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.files.FileErrors;
 import java.io.IOException;
@@ -23,16 +23,16 @@ public final class JobFailure {
         return isExpected(failure) ? FileErrors.describe(failure) : "unexpected error: " + failure;
     }
 
-    public static Condition failed(String job, String reason) {
-        return new Condition(
-                Condition.Kind.JOB_FAILED,
+    public static Finding failed(String job, String reason) {
+        return new Finding(
+                Finding.Kind.JOB_FAILED,
                 "the job '" + job + "' has failed: " + reason,
                 "correct this. The job tries again by itself");
     }
 
-    static Condition stalled(String job, String reason) {
-        return new Condition(
-                Condition.Kind.JOB_STALLED,
+    static Finding stalled(String job, String reason) {
+        return new Finding(
+                Finding.Kind.JOB_STALLED,
                 "the job '" + job + "' has stalled: " + reason,
                 Fix.of(
                         "check that the snapshot location, the disks and etcd answer. If this lasts, restart periodic mode",

@@ -2,7 +2,7 @@ package io.etcdaws.platform.jobs;
 
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.ObservationText;
-import io.etcdaws.model.check.Condition;
+import io.etcdaws.model.check.Finding;
 import io.etcdaws.model.time.MonotonicTime;
 import io.etcdaws.platform.aws.AwsCallException;
 import io.etcdaws.platform.config.Settings;
@@ -62,7 +62,7 @@ public final class JobRunner<P extends JobDependencies, S, C extends JobContext>
     private Optional<S> published = Optional.empty();
     private Optional<Observation> seen = Optional.empty();
     private Optional<Threads.Task<UnaryOperator<S>>> work = Optional.empty();
-    private Optional<Condition> failure = Optional.empty();
+    private Optional<Finding> failure = Optional.empty();
     private boolean stalled;
     private MonotonicTime failedAt = MonotonicTime.LONG_AGO;
 
@@ -114,7 +114,7 @@ public final class JobRunner<P extends JobDependencies, S, C extends JobContext>
 
     /** Turns an exception into a condition. A restart of the actor would lose the state, such as the verdict about this node's data. */
     private Behavior<Command> supervised(Runnable handler) {
-        List<Condition> conditions = new ArrayList<>();
+        List<Finding> conditions = new ArrayList<>();
         attempt(handler);
         attempt(() -> {
             conditions.addAll(job.conditions(state));
@@ -141,7 +141,7 @@ public final class JobRunner<P extends JobDependencies, S, C extends JobContext>
         if (isAboutCode(cause)) {
             dependencies.codeFailedToLoad();
         }
-        Optional<Condition> found = Optional.of(JobFailure.failed(name, JobFailure.reason(cause)));
+        Optional<Finding> found = Optional.of(JobFailure.failed(name, JobFailure.reason(cause)));
         if (!JobFailure.isExpected(cause) && !found.equals(failure)) {
             log.error("unexpected error in the job '{}'", name, cause);
         }

@@ -1,7 +1,7 @@
 package io.etcdaws.platform.jobs;
 
 import io.etcdaws.model.advice.Problem;
-import io.etcdaws.model.check.Condition;
+import io.etcdaws.model.check.Finding;
 import io.etcdaws.model.check.FindingCauses;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -19,31 +19,30 @@ public final class OpenConditions {
     public static final String OF_ROUNDS = "rounds";
 
     /** Their reason may differ in every attempt, which is no news. */
-    private static final Set<Condition.Kind> REPEATED =
-            Set.of(Condition.Kind.RECORDING_BEHIND, Condition.Kind.JOB_FAILED);
+    private static final Set<Finding.Kind> REPEATED = Set.of(Finding.Kind.RECORDING_BEHIND, Finding.Kind.JOB_FAILED);
 
     /** Must not block. */
     public interface Listener {
-        void changed(List<Condition> begun, List<Condition> ended);
+        void changed(List<Finding> begun, List<Finding> ended);
     }
 
-    private final Map<String, List<Condition>> bySource = new LinkedHashMap<>(Map.of(OF_ROUNDS, List.of()));
+    private final Map<String, List<Finding>> bySource = new LinkedHashMap<>(Map.of(OF_ROUNDS, List.of()));
     private final List<Listener> listeners = new ArrayList<>();
-    private volatile List<Condition> all = List.of();
+    private volatile List<Finding> all = List.of();
 
     private final Logger log;
-    private final Function<Condition, Optional<Problem>> shown;
+    private final Function<Finding, Optional<Problem>> shown;
 
     public OpenConditions() {
         this(it -> Optional.of(it.problem()));
     }
 
     /** The function gives the warning for a condition, or empty if the log needs none. */
-    public OpenConditions(Function<Condition, Optional<Problem>> shown) {
+    public OpenConditions(Function<Finding, Optional<Problem>> shown) {
         this(LoggerFactory.getLogger(OpenConditions.class), shown);
     }
 
-    private OpenConditions(Logger log, Function<Condition, Optional<Problem>> shown) {
+    private OpenConditions(Logger log, Function<Finding, Optional<Problem>> shown) {
         this.log = log;
         this.shown = shown;
     }
@@ -54,7 +53,7 @@ public final class OpenConditions {
     }
 
     /** The one to begin with comes first. One that another one explains refers to it, in place of its own fix. */
-    public List<Condition> all() {
+    public List<Finding> all() {
         return all;
     }
 
@@ -63,20 +62,20 @@ public final class OpenConditions {
     }
 
     /** Replaces all conditions of the rounds, or of one job. */
-    public synchronized void set(String source, List<Condition> found) {
-        List<Condition> before = bySource.getOrDefault(source, List.of());
+    public synchronized void set(String source, List<Finding> found) {
+        List<Finding> before = bySource.getOrDefault(source, List.of());
         if (before.equals(found)) {
             return;
         }
         bySource.put(source, List.copyOf(found));
-        List<Condition> earlier = all;
+        List<Finding> earlier = all;
         all = FindingCauses.relateConditions(
                 bySource.values().stream().flatMap(List::stream).toList());
-        List<Condition> added = without(found, before);
-        List<Condition> begun = all.stream()
+        List<Finding> added = without(found, before);
+        List<Finding> begun = all.stream()
                 .filter(it -> added.stream().anyMatch(other -> saysTheSame(it, other)) || hasLostItsCause(it, earlier))
                 .toList();
-        List<Condition> ended = without(before, found);
+        List<Finding> ended = without(before, found);
         begun.forEach(it -> shown.apply(it)
                 .ifPresent(problem -> log.warn(
                         "{}", problem.withRemark("condition " + it.kind().label()))));
@@ -85,22 +84,22 @@ public final class OpenConditions {
     }
 
     /** Its own fix applies from now on, and the log may not have it yet. */
-    private static boolean hasLostItsCause(Condition open, List<Condition> earlier) {
-        return open.rank() != Condition.Rank.CONSEQUENCE
-                && earlier.stream().anyMatch(it -> it.rank() == Condition.Rank.CONSEQUENCE && saysTheSame(it, open));
+    private static boolean hasLostItsCause(Finding open, List<Finding> earlier) {
+        return open.rank() != Finding.Rank.CONSEQUENCE
+                && earlier.stream().anyMatch(it -> it.rank() == Finding.Rank.CONSEQUENCE && saysTheSame(it, open));
     }
 
-    private static boolean saysTheSame(Condition one, Condition other) {
+    private static boolean saysTheSame(Finding one, Finding other) {
         return one.kind() == other.kind() && one.message().equals(other.message());
     }
 
-    private static List<Condition> without(List<Condition> some, List<Condition> others) {
+    private static List<Finding> without(List<Finding> some, List<Finding> others) {
         return some.stream()
                 .filter(one -> others.stream().noneMatch(other -> isSame(one, other)))
                 .toList();
     }
 
-    private static boolean isSame(Condition one, Condition other) {
+    private static boolean isSame(Finding one, Finding other) {
         return REPEATED.contains(one.kind()) ? one.kind() == other.kind() : one.equals(other);
     }
 }

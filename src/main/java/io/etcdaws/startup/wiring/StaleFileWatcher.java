@@ -3,7 +3,7 @@ package io.etcdaws.startup.wiring;
 import io.etcdaws.membership.round.RunResult;
 import io.etcdaws.membership.round.ports.RoundListener;
 import io.etcdaws.membership.round.ports.RoundResult;
-import io.etcdaws.model.check.Condition;
+import io.etcdaws.model.check.Finding;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.jobs.OpenConditions;
 import java.io.File;
@@ -53,8 +53,8 @@ final class StaleFileWatcher implements RoundListener {
         }
     }
 
-    private static boolean mayBeAboutStore(Condition open) {
-        return Set.of(Condition.Kind.JOB_FAILED, Condition.Kind.RECORDING_BEHIND, Condition.Kind.RECOVERY_WAITS)
+    private static boolean mayBeAboutStore(Finding open) {
+        return Set.of(Finding.Kind.JOB_FAILED, Finding.Kind.RECORDING_BEHIND, Finding.Kind.RECOVERY_WAITS)
                 .contains(open.kind());
     }
 

@@ -14,7 +14,7 @@ import io.etcdaws.backup.rules.RecordingHealth;
 import io.etcdaws.backup.store.FaultyStore;
 import io.etcdaws.membership.rules.Scene;
 import io.etcdaws.model.OwnDataAgreement;
-import io.etcdaws.model.check.Condition;
+import io.etcdaws.model.check.Finding;
 import io.etcdaws.model.time.MonotonicTime;
 import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.etcd.client.FakeChangeSource;
@@ -185,7 +185,7 @@ class RecordChangesJobTest {
         long last = cluster.busy(120);
         assertEquals("the bucket is down", program.state.failure().orElseThrow().reason());
         assertTrue(program.state.behind().toSeconds() > 110, program.state::toString);
-        assertEquals(List.of(Condition.Kind.JOB_FAILED), program.jobs.kinds());
+        assertEquals(List.of(Finding.Kind.JOB_FAILED), program.jobs.kinds());
 
         etcd.compact();
         allowUploads();

@@ -12,7 +12,7 @@ import io.etcdaws.backup.store.MemoryStore;
 import io.etcdaws.membership.rules.Scene;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
-import io.etcdaws.model.check.Condition;
+import io.etcdaws.model.check.Finding;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.startup.wiring.JobBench;
 import java.io.IOException;
@@ -109,7 +109,7 @@ class RestorableRangesJobTest {
         reportAfter(2, write(21, 30, true));
         reportAfter(2, write(31, 40, false));
         assertEquals(
-                Optional.of(Condition.Kind.RECORDING_GAP), health().condition().map(Condition::kind));
+                Optional.of(Finding.Kind.RECORDING_GAP), health().condition().map(Finding::kind));
 
         snapshot(35);
         reportAfter(15, write(41, 50, false));
@@ -143,7 +143,7 @@ class RestorableRangesJobTest {
         after(2, report);
         assertEquals(List.of("10-20"), spans());
         assertEquals(
-                Optional.of(Condition.Kind.RECORDING_GAP), health().condition().map(Condition::kind));
+                Optional.of(Finding.Kind.RECORDING_GAP), health().condition().map(Finding::kind));
 
         snapshot(30);
         after(15, report);
@@ -176,7 +176,6 @@ class RestorableRangesJobTest {
         jobs.round(seen);
 
         assertEquals(
-                Optional.of(Condition.Kind.RECORDING_BEHIND),
-                health().condition().map(Condition::kind));
+                Optional.of(Finding.Kind.RECORDING_BEHIND), health().condition().map(Finding::kind));
     }
 }

@@ -17,7 +17,7 @@ import io.etcdaws.model.Observation;
 import io.etcdaws.model.OwnDataAgreement;
 import io.etcdaws.model.OwnDataAgreement.Verdict;
 import io.etcdaws.model.advice.Fix;
-import io.etcdaws.model.check.Condition;
+import io.etcdaws.model.check.Finding;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.model.etcd.SnapshotId;
 import io.etcdaws.model.time.MonotonicTime;
@@ -143,7 +143,7 @@ class SnapshotJobsTest {
 
         rounds(90, Duration.ofMinutes(1));
 
-        assertEquals(List.of(Condition.Kind.BACKUPS_FAILING, Condition.Kind.JOB_FAILED), jobs.kinds());
+        assertEquals(List.of(Finding.Kind.BACKUPS_FAILING, Finding.Kind.JOB_FAILED), jobs.kinds());
     }
 
     @Test
@@ -339,7 +339,7 @@ class SnapshotJobsTest {
         canBeRestored = false;
         rounds(15, Duration.ofMinutes(1));
         assertEquals(4, drilled.size(), "after 0, 1, 3 and 7 minutes");
-        assertEquals(List.of(Condition.Kind.DRILL_FAILED), jobs.kinds());
+        assertEquals(List.of(Finding.Kind.DRILL_FAILED), jobs.kinds());
         canBeRestored = true;
         round();
         assertEquals(List.of(), jobs.kinds());
@@ -374,7 +374,7 @@ class SnapshotJobsTest {
         rounds(15, Duration.ofDays(1));
 
         assertEquals(15, snapshots.list().size());
-        assertEquals(List.of(Condition.Kind.JOB_FAILED), jobs.kinds());
+        assertEquals(List.of(Finding.Kind.JOB_FAILED), jobs.kinds());
 
         jobs.variables.put("ETCD_AWS_CHANGES_RETENTION", "1d");
         jobs.reload();
@@ -389,7 +389,7 @@ class SnapshotJobsTest {
         canBeRestored = false;
         round();
 
-        assertEquals(List.of(Condition.Kind.DRILL_FAILED), jobs.kinds());
+        assertEquals(List.of(Finding.Kind.DRILL_FAILED), jobs.kinds());
         assertEquals(1, snapshots.list().size());
 
         Snapshot repaired = snapshots.find(snapshots.list().get(0)).orElseThrow();
@@ -407,9 +407,9 @@ class SnapshotJobsTest {
         };
         jobs.reload();
         round();
-        assertEquals(mayPass ? List.of() : List.of(Condition.Kind.DRILL_SKIPPED), jobs.kinds());
+        assertEquals(mayPass ? List.of() : List.of(Finding.Kind.DRILL_SKIPPED), jobs.kinds());
         rounds(4, Duration.ofHours(12));
-        assertEquals(List.of(Condition.Kind.DRILL_SKIPPED), jobs.kinds());
+        assertEquals(List.of(Finding.Kind.DRILL_SKIPPED), jobs.kinds());
 
         snapshots
                 .drillNotes()
@@ -434,7 +434,7 @@ class SnapshotJobsTest {
         jobs.reload();
         now = now.plus(Duration.ofDays(8));
         round();
-        assertEquals(List.of(Condition.Kind.DRILL_SKIPPED), jobs.kinds());
+        assertEquals(List.of(Finding.Kind.DRILL_SKIPPED), jobs.kinds());
 
         works.set(true);
         now = now.plusSeconds(60);
@@ -481,9 +481,9 @@ class SnapshotJobsTest {
         round();
         jobs.variables.put("ETCD_AWS_SNAPSHOT_INTERVAL", "1h");
         jobs.reload();
-        assertEquals(List.of(Condition.Kind.DRILL_FAILED), jobs.kinds());
+        assertEquals(List.of(Finding.Kind.DRILL_FAILED), jobs.kinds());
         round();
-        assertEquals(List.of(Condition.Kind.DRILL_FAILED), jobs.kinds());
+        assertEquals(List.of(Finding.Kind.DRILL_FAILED), jobs.kinds());
         assertEquals(1, streams);
 
         canBeRestored = true;
@@ -509,7 +509,7 @@ class SnapshotJobsTest {
         round();
 
         assertEquals(Optional.empty(), snapshots.drillNotes().failedDrill());
-        assertEquals(List.of(Condition.Kind.DRILL_SKIPPED), jobs.kinds());
+        assertEquals(List.of(Finding.Kind.DRILL_SKIPPED), jobs.kinds());
     }
 
     /** Saves a snapshot for each of the last 20 weeks, and lets the store refuse files while it has that many snapshots. */

@@ -3,7 +3,7 @@ package io.etcdaws.backup.rules;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.etcdaws.model.check.Condition;
+import io.etcdaws.model.check.Finding;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.SnapshotId;
 import java.time.Duration;
@@ -15,7 +15,7 @@ class BackupStatusTest {
     private static final Instant NOW = Instant.parse("2026-01-01T12:00:00Z");
     private static final Optional<String> DENIED = Optional.of("s3:PutObject was denied");
 
-    private static Optional<Condition> condition(Optional<String> age, Optional<String> problem) {
+    private static Optional<Finding> condition(Optional<String> age, Optional<String> problem) {
         Optional<SnapshotId> newest =
                 age.map(text -> new SnapshotId(new ClusterId(0xc1), NOW.minus(Duration.parse(text))));
         return BackupStatus.after(
@@ -36,9 +36,9 @@ class BackupStatusTest {
 
     @Test
     void threeMissedIntervalsNameTheCause() {
-        Condition failing = condition(Optional.of("PT90M"), DENIED).orElseThrow();
+        Finding failing = condition(Optional.of("PT90M"), DENIED).orElseThrow();
 
-        assertEquals(Condition.Kind.BACKUPS_FAILING, failing.kind());
+        assertEquals(Finding.Kind.BACKUPS_FAILING, failing.kind());
         assertTrue(failing.message().contains("s3:PutObject was denied"), failing.message());
         assertTrue(failing.message().contains("2026-01-01T10:30:00Z"), failing.message());
     }

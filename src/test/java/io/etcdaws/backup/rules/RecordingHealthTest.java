@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.Samples;
-import io.etcdaws.model.check.Condition;
+import io.etcdaws.model.check.Finding;
 import io.etcdaws.model.etcd.ClusterId;
 import java.time.Duration;
 import java.util.List;
@@ -40,7 +40,7 @@ class RecordingHealthTest {
         RecordingHealth health = RecordingHealth.of(INTERVAL, state, Duration.ofSeconds(age), Optional.empty());
 
         assertEquals(Optional.of(Duration.ofSeconds(shown)), health.behind());
-        assertEquals(message, health.condition().map(Condition::message).orElse(""));
+        assertEquals(message, health.condition().map(Finding::message).orElse(""));
     }
 
     @Test
@@ -49,7 +49,7 @@ class RecordingHealthTest {
                 INTERVAL, Optional.empty(), Optional.empty(), Optional.of(new RestorableRanges(List.of(SPAN), true)));
         RecordingHealth ended = Samples.recording(Duration.ZERO);
 
-        assertEquals(Optional.of(Condition.Kind.RECORDING_GAP), open.condition().map(Condition::kind));
+        assertEquals(Optional.of(Finding.Kind.RECORDING_GAP), open.condition().map(Finding::kind));
         assertEquals(Optional.empty(), ended.condition());
         assertTrue(ended.summary().contains("after a gap"), ended.summary());
     }

@@ -13,9 +13,8 @@ import io.etcdaws.model.StoppedEtcdExamination;
 import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
-import io.etcdaws.model.check.Condition;
-import io.etcdaws.model.check.Condition.Kind;
 import io.etcdaws.model.check.Finding;
+import io.etcdaws.model.check.Finding.Kind;
 import io.etcdaws.model.check.FindingCauses;
 import io.etcdaws.model.etcd.EtcdOptions;
 import io.etcdaws.model.etcd.LocalEtcdEvidence;
@@ -58,7 +57,8 @@ class DiagnosisTest {
 
     private static Finding assertBegins(Kind kind, String subject, Diagnosis diagnosis) {
         Finding first = diagnosis.findings().get(0);
-        assertEquals(List.of(kind, subject), List.of(first.kind(), first.subject()), diagnosis::toString);
+        assertEquals(
+                List.of(kind, subject), List.of(first.kind(), first.subject().orElseThrow()), diagnosis::toString);
         return first;
     }
 
@@ -78,7 +78,8 @@ class DiagnosisTest {
                         "named",
                         false),
                 first.advice().get(0));
-        assertEquals("etcd", find(Kind.FEW_ZONES, diagnosis).orElseThrow().subject());
+        assertEquals(
+                "etcd", find(Kind.FEW_ZONES, diagnosis).orElseThrow().subject().orElseThrow());
     }
 
     @Test
@@ -88,8 +89,7 @@ class DiagnosisTest {
         for (int dropped = 0; dropped < found.all().size(); dropped++) {
             List<Finding> some = found.all().subList(dropped, found.all().size());
             assertNotEquals(
-                    Condition.Rank.CONSEQUENCE,
-                    FindingCauses.relate(some).get(0).rank());
+                    Finding.Rank.CONSEQUENCE, FindingCauses.relate(some).get(0).rank());
         }
     }
 
@@ -109,7 +109,7 @@ class DiagnosisTest {
                 assertBegins(first, A, diagnosis).problem().toString().contains("firewall"));
         assertEquals(
                 first == Kind.INBOUND_BLOCKED,
-                find(Kind.NO_CONNECTION, diagnosis).orElseThrow().rank() == Condition.Rank.CONSEQUENCE);
+                find(Kind.NO_CONNECTION, diagnosis).orElseThrow().rank() == Finding.Rank.CONSEQUENCE);
     }
 
     @Test

@@ -22,7 +22,6 @@ import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.aws.LifecycleTransition;
-import io.etcdaws.model.check.Condition;
 import io.etcdaws.model.check.Finding;
 import io.etcdaws.model.check.HealthCheckName;
 import io.etcdaws.model.etcd.ClusterId;
@@ -67,7 +66,7 @@ class HealthChecksTest {
     private Optional<String> failedDrill = Optional.empty();
     private Map<MemberId, Set<MemberId>> connections = Map.of();
     private Optional<OrphanedSnapshots> orphaned = Optional.empty();
-    private Optional<List<Condition>> open = Optional.empty();
+    private Optional<List<Finding>> open = Optional.empty();
     private Optional<RecordingHealth> recording = Optional.empty();
     private SnapshotId drilled = NEWEST;
     private Instant lastDrill = NOW.minus(Duration.ofDays(3));
@@ -163,11 +162,11 @@ class HealthChecksTest {
     }
 
     @ParameterizedTest
-    @EnumSource(Condition.Kind.class)
-    void eachKindReachesDoctorInPlaceOfWhatHasPassed(Condition.Kind kind) {
+    @EnumSource(Finding.Kind.class)
+    void eachKindReachesDoctorInPlaceOfWhatHasPassed(Finding.Kind kind) {
         FindingCollector found = FindingCollector.in(Optional.empty());
         found.pass(kind.check(), "it is right");
-        found.add(kind, new Problem("it is wrong", Fix.of("mend it")), Condition.Rank.FAULT);
+        found.add(kind, new Problem("it is wrong", Fix.of("mend it")), Finding.Rank.FAULT);
 
         CommandReport report = DoctorCommand.report(found.diagnose(ClusterVerdict.of(3, 3, 3, false), List.of()));
 
@@ -209,8 +208,8 @@ class HealthChecksTest {
     @Test
     void showsTheJobsOfPeriodicModeButNotWhatItChecksAnew() {
         open = Optional.of(List.of(
-                new Condition(Condition.Kind.JOB_STALLED, "it hangs", "restart it"),
-                new Condition(Condition.Kind.DRILL_FAILED, "it has been fixed since", "verify")));
+                new Finding(Finding.Kind.JOB_STALLED, "it hangs", "restart it"),
+                new Finding(Finding.Kind.DRILL_FAILED, "it has been fixed since", "verify")));
         assertFails(scene(), "jobs: restart it");
     }
 
@@ -218,7 +217,7 @@ class HealthChecksTest {
     void anAnnouncedRecoveryComesFirstAndReplacesTheAdviceToRestore() {
         Scene lost = Scene.running("a").data("member 1 of c1").nodes("a silent", "b silent", "c silent");
         Problem begins = new Problem("the automatic recovery begins on this node at noon", Fix.of("pause"));
-        open = Optional.of(List.of(new Condition(Condition.Kind.RECOVERY_BEGINS, begins)));
+        open = Optional.of(List.of(new Finding(Finding.Kind.RECOVERY_BEGINS, begins)));
         assertEquals(begins, Diagnoses.problems(input(lost)).get(0));
         assertEquals(
                 Set.of("nodes: see 'recovery'", "cluster: see 'recovery'"),
@@ -227,7 +226,7 @@ class HealthChecksTest {
                         .collect(Collectors.toSet()));
 
         open = Optional.of(List.of(
-                new Condition(Condition.Kind.RECOVERY_WAITS, RecoveryStatusMessages.waits(Problem.of("of a pause")))));
+                new Finding(Finding.Kind.RECOVERY_WAITS, RecoveryStatusMessages.waits(Problem.of("of a pause")))));
         assertTrue(fixes(lost).toString().contains("snapshot restore latest"));
     }
 
@@ -236,8 +235,7 @@ class HealthChecksTest {
         Scene lost = Scene.running("a").data("member 1 of c1").nodes("a silent", "b silent", "c silent");
         RestoreRequest older = RestoreRequest.LATEST.at(PointInTime.atRevision(91));
         Problem refusal = new Problem("a file is damaged", Fix.of("restore older data", older.commandLine()));
-        open = Optional.of(
-                List.of(new Condition(Condition.Kind.RECOVERY_WAITS, RecoveryStatusMessages.waits(refusal))));
+        open = Optional.of(List.of(new Finding(Finding.Kind.RECOVERY_WAITS, RecoveryStatusMessages.waits(refusal))));
 
         assertEquals(
                 List.of(refusal.fix().toString()),
@@ -284,7 +282,7 @@ class HealthChecksTest {
         assertEquals(
                 ClusterVerdict.Level.OK, Diagnosis.of(input(scene())).verdict().level());
         assertEquals(ClusterVerdict.Level.WARNING, ofMembers.after(false, true).level());
-        open = Optional.of(List.of(new Condition(Condition.Kind.DATA_DIFFERS, "it differs", "rebuild it")));
+        open = Optional.of(List.of(new Finding(Finding.Kind.DATA_DIFFERS, "it differs", "rebuild it")));
         assertFails(scene(), "same data: rebuild it");
         assertEquals(
                 ClusterVerdict.Level.PROBLEM,

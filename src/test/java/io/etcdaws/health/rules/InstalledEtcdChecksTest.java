@@ -32,7 +32,7 @@ class InstalledEtcdChecksTest {
                         HealthCheckName.VERSIONS,
                         Diagnosis.of(Diagnoses.input(scene).with(doctor)))
                 .stream()
-                .filter(it -> it.subject().equals("i-0000000c"))
+                .filter(it -> it.subject().orElseThrow().equals("i-0000000c"))
                 .toList();
     }
 

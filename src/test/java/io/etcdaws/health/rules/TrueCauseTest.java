@@ -9,7 +9,7 @@ import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.advice.ShellCommand;
-import io.etcdaws.model.check.Condition;
+import io.etcdaws.model.check.Finding;
 import io.etcdaws.model.etcd.MemberId;
 import java.time.Duration;
 import java.util.List;
@@ -190,8 +190,8 @@ class TrueCauseTest {
             b not-serving       | empty          | 9 | false
             """)
     void theFindingsOfPeriodicModeCountUnlessTheirDataWasSetAside(String own, String data, Long judged, boolean count) {
-        for (Condition.Kind kind : List.of(Condition.Kind.BAD_DATA, Condition.Kind.DATA_DIFFERS)) {
-            Condition bad = new Condition(kind, "the data on this node is bad", "wait");
+        for (Finding.Kind kind : List.of(Finding.Kind.BAD_DATA, Finding.Kind.DATA_DIFFERS)) {
+            Finding bad = new Finding(kind, "the data on this node is bad", "wait");
             periodic = PeriodicModeState.running(Optional.of(List.of(bad)))
                     .withDataOf(Optional.ofNullable(judged).map(MemberId::new));
             Scene scene = Scene.running("b", own, "a leader", "c voter").data(data);

@@ -30,7 +30,6 @@ import io.etcdaws.model.PeerState;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.aws.TerminationNotice;
-import io.etcdaws.model.check.Condition;
 import io.etcdaws.model.check.Finding;
 import io.etcdaws.platform.config.Defaults;
 import io.etcdaws.platform.jobs.OpenConditions;
@@ -73,7 +72,7 @@ class NodePageTextsTest {
                 view().headline());
         assertTrue(status.viewJson(0).contains("\"problems\":[]"));
 
-        runs.get(0).complete(List.of(fault(Condition.Kind.HOOK_MISSING, "no hook", "add it")));
+        runs.get(0).complete(List.of(fault(Finding.Kind.HOOK_MISSING, "no hook", "add it")));
         assertTrue(status.viewJson(0).contains("Serving, but needs attention"));
         assertEquals(List.of(new Problem("no hook", Fix.of("add it"))), problems());
         assertEquals(1, runs.size());
@@ -102,7 +101,7 @@ class NodePageTextsTest {
                 Defaults.POLICY.build(),
                 (seen, recording) -> CompletableFuture.completedFuture(List.of(
                         fault(ONE_ZONE.kind(), "one zone", "use two"),
-                        fault(Condition.Kind.NO_CONNECTION, "a has no connection to b", "look"))));
+                        fault(Finding.Kind.NO_CONNECTION, "a has no connection to b", "look"))));
         ended(converged(withPeers(serving(1), serving(2), serving(3)), ONE_ZONE));
         assertEquals(List.of("a has no connection to b", "one zone"), texts());
 
@@ -113,8 +112,8 @@ class NodePageTextsTest {
         assertEquals(-1, texts().indexOf("a has no connection to b"));
     }
 
-    private static Finding fault(Condition.Kind kind, String text, String fix) {
-        return new Finding(kind, "etcd", new Problem(text, Fix.of(fix)), kind.check(), Condition.Rank.FAULT);
+    private static Finding fault(Finding.Kind kind, String text, String fix) {
+        return new Finding(kind, Optional.of("etcd"), new Problem(text, Fix.of(fix)), kind.check(), Finding.Rank.FAULT);
     }
 
     private List<Problem> problems() {
@@ -142,7 +141,7 @@ class NodePageTextsTest {
 
     @Test
     void theTimelineReportsWhenBackupsFailAndWhenTheyWorkAgain() {
-        List<Condition> none = BackupStatus.NOT_CONFIGURED.condition().stream().toList();
+        List<Finding> none = BackupStatus.NOT_CONFIGURED.condition().stream().toList();
         conditions.set("snapshot", none);
         conditions.set("snapshot", none);
         conditions.set("snapshot", List.of());

@@ -26,7 +26,7 @@ import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceState;
 import io.etcdaws.model.aws.TerminationNotice;
-import io.etcdaws.model.check.Condition;
+import io.etcdaws.model.check.Finding;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.InitialCluster;
@@ -52,7 +52,7 @@ public final class SampleRounds {
             Samples.C,
             new Member(new MemberId(4), "", List.of(PeerUrl.parse("http://10.0.0.4:2380")), List.of(), true));
 
-    static final Condition ONE_ZONE = new Condition(Condition.Kind.FEW_ZONES, "one zone", "use two");
+    static final Finding ONE_ZONE = new Finding(Finding.Kind.FEW_ZONES, "one zone", "use two");
 
     private static final List<PeerState> PEERS = List.of(
             serving(1), serving(2), new PeerState.Silent("<b>no</b> answer & \"none\""), new PeerState.NotServing());
@@ -108,12 +108,12 @@ public final class SampleRounds {
         return new DecisionReason(rule, "so it is", List.of("seen by <script>alert(1)</script>"));
     }
 
-    static RoundResult converged(Observation seen, Condition... conditions) {
+    static RoundResult converged(Observation seen, Finding... conditions) {
         InitialCluster content = new InitialCluster(InitialCluster.State.EXISTING, "i-0000000a", List.of(), "", false);
         return round(seen, new Decision.Converged(content, reason(Rule.NO_CHANGE_NEEDED)), conditions);
     }
 
-    static RoundResult refused(Observation seen, Condition... conditions) {
+    static RoundResult refused(Observation seen, Finding... conditions) {
         return round(seen, new Decision.Refuse("start the others", reason(Rule.WAIT_FOR_QUORUM)), conditions);
     }
 
@@ -137,13 +137,13 @@ public final class SampleRounds {
                 false);
     }
 
-    static RoundResult round(Observation seen, Decision decided, Condition... conditions) {
+    static RoundResult round(Observation seen, Decision decided, Finding... conditions) {
         return round(1, Optional.of(seen), Optional.of(decided), conditions);
     }
 
     /** A round of two seconds, followed by a pause of 30 s. A refusal counts as a failed round. */
     private static RoundResult round(
-            long number, Optional<Observation> seen, Optional<Decision> made, Condition... found) {
+            long number, Optional<Observation> seen, Optional<Decision> made, Finding... found) {
         boolean converged = made.filter(Decision.Converged.class::isInstance).isPresent();
         boolean failed = made.map(Decision.Refuse.class::isInstance).orElse(true);
         String result = made.map(Decision::summary).orElse("AWS did not answer");

@@ -8,7 +8,7 @@ import io.etcdaws.model.EarlierStart;
 import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.StoppedEtcdExamination;
 import io.etcdaws.model.aws.InstanceId;
-import io.etcdaws.model.check.Condition;
+import io.etcdaws.model.check.Finding;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.MemberId;
@@ -36,7 +36,7 @@ final class FakeFiles implements LocalFiles {
     Optional<StartNote> refusal = Optional.empty();
     boolean etcdEndedEarly;
     boolean hasShortLog;
-    Optional<Condition> expiring = Optional.empty();
+    Optional<Finding> expiring = Optional.empty();
     Optional<String> unusable = Optional.empty();
     StoppedEtcdExamination found = StoppedEtcdExamination.NONE;
     OptionalLong stoppedRevision = OptionalLong.empty();

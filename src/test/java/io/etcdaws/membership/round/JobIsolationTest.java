@@ -9,7 +9,7 @@ import io.etcdaws.membership.change.ChangeOutcome;
 import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.aws.InstanceState;
 import io.etcdaws.model.aws.TerminationNotice;
-import io.etcdaws.model.check.Condition;
+import io.etcdaws.model.check.Finding;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.config.Defaults;
 import io.etcdaws.platform.config.ReconcileSettings.Mode;
@@ -43,21 +43,20 @@ class JobIsolationTest extends PeriodicFixture {
     static Stream<Arguments> faults() {
         return Stream.concat(FaultyJobs.names().stream().map(List::of), Stream.of(FaultyJobs.names()))
                 .flatMap(names -> Stream.of(
-                        Arguments.of(names, Condition.Kind.JOB_STALLED),
-                        Arguments.of(names, Condition.Kind.JOB_FAILED)));
+                        Arguments.of(names, Finding.Kind.JOB_STALLED), Arguments.of(names, Finding.Kind.JOB_FAILED)));
     }
 
     @ParameterizedTest
     @MethodSource("faults")
-    void roundsNoticesAndHeartbeatsGoOnAlsoAcrossAReloadAndAStop(List<String> names, Condition.Kind kind) {
-        try (FaultyJobs faulty = new FaultyJobs(names, kind == Condition.Kind.JOB_STALLED)) {
+    void roundsNoticesAndHeartbeatsGoOnAlsoAcrossAReloadAndAStop(List<String> names, Finding.Kind kind) {
+        try (FaultyJobs faulty = new FaultyJobs(names, kind == Finding.Kind.JOB_STALLED)) {
             ActorRef<PeriodicMode.Command> periodic = startPeriodicMode(faulty);
             firstRound(faulty, names);
             scannedAfter(last().timing().nextIn(), THREE_TAGGED);
             fileIsUnchanged();
             assertTrue(last().converged());
 
-            if (kind == Condition.Kind.JOB_STALLED) {
+            if (kind == Finding.Kind.JOB_STALLED) {
                 pass(Duration.ofHours(2));
                 scanned(THREE_TAGGED);
                 fileIsUnchanged();

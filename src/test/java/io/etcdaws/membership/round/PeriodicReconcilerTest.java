@@ -26,7 +26,7 @@ import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.MembershipChange;
 import io.etcdaws.model.MembershipChange.Remove;
 import io.etcdaws.model.PeerState.NotServing;
-import io.etcdaws.model.check.Condition;
+import io.etcdaws.model.check.Finding;
 import io.etcdaws.model.etcd.InitialCluster.State;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.platform.aws.AwsCallException.Kind;
@@ -130,7 +130,7 @@ class PeriodicReconcilerTest extends PeriodicFixture {
         converged();
         assertTrue(last().conditions().containsAll(files.expiring.stream().toList()));
         assertEquals(
-                Condition.Kind.CERTIFICATE_EXPIRES, files.expiring.orElseThrow().kind());
+                Finding.Kind.CERTIFICATE_EXPIRES, files.expiring.orElseThrow().kind());
     }
 
     @Test

@@ -3,8 +3,8 @@ package io.etcdaws.membership.rules;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.etcdaws.model.check.Condition;
-import io.etcdaws.model.check.Condition.Kind;
+import io.etcdaws.model.check.Finding;
+import io.etcdaws.model.check.Finding.Kind;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -24,16 +24,16 @@ class ConditionDetectorTest {
         return Scene.running("a", nodes);
     }
 
-    private static List<Condition> conditions(Scene scene) {
+    private static List<Finding> conditions(Scene scene) {
         return ConditionDetector.of(scene.observation(), scene.policy());
     }
 
-    private static Optional<Condition> find(Kind kind, Scene scene) {
+    private static Optional<Finding> find(Kind kind, Scene scene) {
         return conditions(scene).stream().filter(it -> it.kind() == kind).findFirst();
     }
 
     private static void has(Kind kind, String message, String fix, Scene scene) {
-        Condition found = find(kind, scene).orElseThrow(() -> new AssertionError(conditions(scene)));
+        Finding found = find(kind, scene).orElseThrow(() -> new AssertionError(conditions(scene)));
         assertTrue(found.message().contains(message) && found.fix().toString().contains(fix), found::toString);
     }
 
@@ -270,7 +270,7 @@ class ConditionDetectorTest {
                 .set("role", "proxy");
         assertEquals(
                 List.of(Kind.SEVERAL_CLUSTERS),
-                conditions(scene).stream().map(Condition::kind).toList());
+                conditions(scene).stream().map(Finding::kind).toList());
     }
 
     @Test
@@ -283,7 +283,7 @@ class ConditionDetectorTest {
                 .sighting("c", "- not-found outside 1h 9")
                 .tag("c9")
                 .set("tag-refused", "5s");
-        List<Condition> found = conditions(scene);
+        List<Finding> found = conditions(scene);
         assertEquals(
                 "FOREIGN_MEMBER FOREIGN_MEMBER OUTSIDE_GROUP VERSION_SKEW FEW_ZONES TAG_DIFFERS TAG_REFUSED",
                 found.stream().map(one -> one.kind().name()).collect(Collectors.joining(" ")));

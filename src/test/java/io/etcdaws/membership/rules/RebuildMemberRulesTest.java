@@ -9,7 +9,7 @@ import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.StoppedEtcdExamination;
 import io.etcdaws.model.advice.ShellCommand;
-import io.etcdaws.model.check.Condition;
+import io.etcdaws.model.check.Finding;
 import io.etcdaws.platform.config.Defaults;
 import java.util.List;
 import java.util.Optional;
@@ -27,7 +27,7 @@ class RebuildMemberRulesTest {
         return data.startsWith("damaged") ? scene.once() : scene;
     }
 
-    private static Condition condition(Observation seen, DecisionPolicy policy) {
+    private static Finding condition(Observation seen, DecisionPolicy policy) {
         return RebuildMemberRules.condition(seen, policy).orElseThrow();
     }
 
@@ -71,7 +71,7 @@ class RebuildMemberRulesTest {
         assertEquals(
                 Decisions.format(Decider.decide(scene.observation().with(StoppedEtcdExamination.NONE), scene.policy())),
                 Decisions.format(scene.decide()));
-        Condition condition = condition(scene.observation(), scene.policy());
+        Finding condition = condition(scene.observation(), scene.policy());
         assertTrue(
                 condition.message().contains(why) && condition.fix().toString().contains(fix), condition::toString);
     }

@@ -7,7 +7,7 @@ import io.etcdaws.HandClock;
 import io.etcdaws.maintenance.rules.DefragmentationSchedule;
 import io.etcdaws.membership.rules.Scene;
 import io.etcdaws.model.Observation;
-import io.etcdaws.model.check.Condition.Kind;
+import io.etcdaws.model.check.Finding.Kind;
 import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.etcd.client.MaintenanceClient;
 import io.etcdaws.platform.os.Threads;

@@ -3,8 +3,8 @@ package io.etcdaws.platform.jobs;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.etcdaws.membership.rules.ConditionDetector;
-import io.etcdaws.model.check.Condition;
-import io.etcdaws.model.check.Condition.Kind;
+import io.etcdaws.model.check.Finding;
+import io.etcdaws.model.check.Finding.Kind;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,8 +17,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class OpenConditionsTest {
-    private static final Condition NO_QUORUM = new Condition(Kind.NO_QUORUM, "no quorum", "restore");
-    private static final Condition RECOVERY = new Condition(Kind.RECOVERY_BEGINS, "a recovery begins", "wait");
+    private static final Finding NO_QUORUM = new Finding(Kind.NO_QUORUM, "no quorum", "restore");
+    private static final Finding RECOVERY = new Finding(Kind.RECOVERY_BEGINS, "a recovery begins", "wait");
 
     private final List<String> logged = new ArrayList<>();
     private final OpenConditions conditions = new OpenConditions(it -> {
@@ -49,13 +49,13 @@ class OpenConditionsTest {
         assertEquals(List.of(NO_QUORUM.toString(), RECOVERY.toString()), logged);
         assertEquals(
                 List.of(Kind.RECOVERY_BEGINS, Kind.NO_QUORUM),
-                conditions.all().stream().map(Condition::kind).toList());
+                conditions.all().stream().map(Finding::kind).toList());
     }
 
     @ParameterizedTest
     @CsvSource({"1, follow the fix for the condition certificate_expires", "-1, restore"})
     void onlyACertificateThatHasExpiredExplainsAnOutage(long secondsSince, String fix) {
-        Condition certificate = ConditionDetector.ofCertificates(
+        Finding certificate = ConditionDetector.ofCertificates(
                         "ca.pem", Instant.EPOCH, Instant.EPOCH.plusSeconds(secondsSince))
                 .orElseThrow();
         conditions.set("rounds", List.of(NO_QUORUM, certificate));
@@ -69,15 +69,15 @@ class OpenConditionsTest {
     @Test
     void eachConditionKeepsItsAlertEvenIfAllAreOpen() {
         Set<Kind> watched = Stream.of(Kind.values())
-                .filter(it -> it.source() != Condition.Source.DIAGNOSIS)
+                .filter(it -> it.source() != Finding.Source.DIAGNOSIS)
                 .collect(Collectors.toSet());
         conditions.set(
                 "rounds",
                 watched.stream()
-                        .map(it -> new Condition(it, it.label(), "mend it"))
+                        .map(it -> new Finding(it, it.label(), "mend it"))
                         .toList());
 
-        assertEquals(watched, conditions.all().stream().map(Condition::kind).collect(Collectors.toSet()));
+        assertEquals(watched, conditions.all().stream().map(Finding::kind).collect(Collectors.toSet()));
         assertEquals(watched.size(), logged.size());
     }
 }

@@ -1,6 +1,6 @@
 package io.etcdaws.simulation.checker;
 
-import io.etcdaws.model.check.Condition;
+import io.etcdaws.model.check.Finding;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.simulation.Simulation;
@@ -64,7 +64,7 @@ public final class Disputes extends Invariant {
         return world.aws
                 .inGroup()
                 .flatMap(machine -> machine.periodic().stream())
-                .anyMatch(program -> program.jobPorts.reports(Condition.Kind.DATA_DIFFERS));
+                .anyMatch(program -> program.jobPorts.reports(Finding.Kind.DATA_DIFFERS));
     }
 
     /** Whether a comparison on its node would now show that a majority has other values. */

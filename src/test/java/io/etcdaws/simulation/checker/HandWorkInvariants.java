@@ -5,7 +5,7 @@ import io.etcdaws.model.DataDirectory.Identity;
 import io.etcdaws.model.MembershipChange;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
-import io.etcdaws.model.check.Condition;
+import io.etcdaws.model.check.Finding;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.simulation.Simulation;
@@ -199,7 +199,7 @@ public record HandWorkInvariants(Simulation world) {
                     .flatMap(EqualIdsAreReported::answers)
                     .toList();
             if (Set.copyOf(answers).size() < answers.size()
-                    && round.conditions().stream().noneMatch(it -> it.kind() == Condition.Kind.SEVERAL_CLUSTERS)) {
+                    && round.conditions().stream().noneMatch(it -> it.kind() == Finding.Kind.SEVERAL_CLUSTERS)) {
                 throw violated(program + " takes two instances for one member");
             }
         }

@@ -17,7 +17,7 @@ import io.etcdaws.model.DataDirectory.Identity;
 import io.etcdaws.model.LastComparedVoters;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.OwnDataAgreement;
-import io.etcdaws.model.check.Condition;
+import io.etcdaws.model.check.Finding;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.platform.config.Defaults;
 import io.etcdaws.platform.config.ReconcileSettings;
@@ -146,7 +146,7 @@ public final class JobPorts
         }));
     }
 
-    public boolean reports(Condition.Kind kind) {
+    public boolean reports(Finding.Kind kind) {
         return conditions.all().stream().anyMatch(it -> it.kind() == kind);
     }
 
@@ -158,11 +158,11 @@ public final class JobPorts
                 .isPresent();
     }
 
-    private void conditionsChanged(List<Condition> begun) {
+    private void conditionsChanged(List<Finding> begun) {
         if (program.alive()) {
             begun.forEach(it -> world.note(program.machine.id.value(), "reports: " + it.message()));
             conditions.all().stream()
-                    .map(Condition::message)
+                    .map(Finding::message)
                     .filter(it -> it.contains("unexpected error"))
                     .forEach(this::broke);
         }

@@ -13,7 +13,7 @@ import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.advice.Problem;
-import io.etcdaws.model.check.Condition;
+import io.etcdaws.model.check.Finding;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.platform.config.ReconcileSettings.Mode;
@@ -101,7 +101,7 @@ public final class StatusRun {
         if (program.pausedSince(world.time.now())) {
             return PeriodicModeState.silent("127.0.0.1:2378");
         }
-        Optional<List<Condition>> open = Optional.of(program.jobPorts.conditions.all());
+        Optional<List<Finding>> open = Optional.of(program.jobPorts.conditions.all());
         return Optional.ofNullable(program.last)
                 .filter(RoundResult::failed)
                 .map(round -> PeriodicModeState.failing(open, round.result()))

@@ -17,7 +17,7 @@ import io.etcdaws.membership.round.ports.Actuators;
 import io.etcdaws.membership.rules.decision.Intervention;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.OwnDataAgreement;
-import io.etcdaws.model.check.Condition;
+import io.etcdaws.model.check.Finding;
 import io.etcdaws.platform.config.Defaults;
 import io.etcdaws.platform.config.Settings;
 import io.etcdaws.platform.etcd.client.MaintenanceClient;
@@ -147,8 +147,8 @@ public final class JobBench implements JobRegistry.Reports {
         return runner.isAlive() && runner.selfInbox().hasMessages();
     }
 
-    public List<Condition.Kind> kinds() {
-        return conditions.all().stream().map(Condition::kind).toList();
+    public List<Finding.Kind> kinds() {
+        return conditions.all().stream().map(Finding::kind).toList();
     }
 
     @Override

@@ -6,7 +6,7 @@ import io.etcdaws.backup.restore.RestorePlan;
 import io.etcdaws.backup.restore.ports.RestorePorts;
 import io.etcdaws.backup.restore.rules.RestoreCommandLine;
 import io.etcdaws.membership.ClusterAccess;
-import io.etcdaws.model.check.Condition;
+import io.etcdaws.model.check.Finding;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.cli.CommandReport;
@@ -124,7 +124,7 @@ public final class RestoreCommand implements MutatingCommand<RestoreCommand.Plan
 
     /** A restore tags the group with another cluster than the one that serves, and then stops that one. */
     static void expectOwnWork(CommandSession session) {
-        ClusterAccess.of(session).expect(Condition.Kind.TAG_DIFFERS, Condition.Kind.NO_QUORUM);
+        ClusterAccess.of(session).expect(Finding.Kind.TAG_DIFFERS, Finding.Kind.NO_QUORUM);
     }
 
     @Override

@@ -15,7 +15,7 @@ import io.etcdaws.model.Observation;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
-import io.etcdaws.model.check.Condition;
+import io.etcdaws.model.check.Finding;
 import io.etcdaws.model.tag.AutomaticRecoveryRecord;
 import io.etcdaws.model.time.MonotonicTime;
 import io.etcdaws.platform.CommandFailedException;
@@ -268,9 +268,8 @@ public final class AutomaticRecoveryJob implements Job<AutomaticRecoveryJob.Stat
     }
 
     @Override
-    public List<Condition> conditions(State state) {
-        Condition.Kind kind =
-                state.begins().isPresent() ? Condition.Kind.RECOVERY_BEGINS : Condition.Kind.RECOVERY_WAITS;
-        return state.news().map(it -> new Condition(kind, it)).stream().toList();
+    public List<Finding> conditions(State state) {
+        Finding.Kind kind = state.begins().isPresent() ? Finding.Kind.RECOVERY_BEGINS : Finding.Kind.RECOVERY_WAITS;
+        return state.news().map(it -> new Finding(kind, it)).stream().toList();
     }
 }

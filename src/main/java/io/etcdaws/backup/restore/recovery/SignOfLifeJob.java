@@ -10,7 +10,7 @@ import io.etcdaws.backup.snapshot.SignOfLifeFiles;
 import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.model.Observation;
-import io.etcdaws.model.check.Condition;
+import io.etcdaws.model.check.Finding;
 import io.etcdaws.model.time.MonotonicTime;
 import io.etcdaws.platform.config.Settings;
 import io.etcdaws.platform.etcd.EtcdException;
@@ -161,7 +161,7 @@ public final class SignOfLifeJob implements Job<SignOfLifeJob.State, BackupJobCo
     }
 
     @Override
-    public List<Condition> conditions(State state) {
+    public List<Finding> conditions(State state) {
         return state.failure().map(reason -> JobFailure.failed(NAME, reason)).stream()
                 .toList();
     }

@@ -9,7 +9,7 @@ import io.etcdaws.model.PeersFileState;
 import io.etcdaws.model.StoppedEtcdExamination;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.LocalNode;
-import io.etcdaws.model.check.Condition;
+import io.etcdaws.model.check.Finding;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.EtcdConfigFile;
 import io.etcdaws.model.etcd.LocalEtcdEvidence;
@@ -39,7 +39,7 @@ public interface LocalFiles {
             boolean fitsSettings,
             Optional<InstanceId> machine,
             EarlierStart earlier,
-            Optional<Condition> expiring,
+            Optional<Finding> expiring,
             NextEtcdStart nextStart,
             CustomNamePlacements placements) {
 

@@ -2,7 +2,7 @@ package io.etcdaws.membership.round.ports;
 
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.model.Observation;
-import io.etcdaws.model.check.Condition;
+import io.etcdaws.model.check.Finding;
 import io.etcdaws.model.time.MonotonicTime;
 import java.time.Duration;
 import java.util.List;
@@ -22,7 +22,7 @@ public record RoundResult(
         Timing timing,
         Optional<Observation> observation,
         Optional<Decision> decision,
-        List<Condition> conditions,
+        List<Finding> conditions,
         String result,
         boolean failed,
         boolean settled,

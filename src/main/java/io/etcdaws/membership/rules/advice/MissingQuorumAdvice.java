@@ -12,7 +12,7 @@ import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.advice.ShellCommand;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceSighting;
-import io.etcdaws.model.check.Condition;
+import io.etcdaws.model.check.Finding;
 import io.etcdaws.model.etcd.Member;
 import java.util.List;
 import java.util.Optional;
@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 /** Says how a cluster without quorum gets one again. It advises a restore first only if no other step can help. */
 public record MissingQuorumAdvice(ClusterView view, Observation seen) {
 
-    public Condition condition() {
+    public Finding condition() {
         int voters = view.voters().size();
         Optional<Problem> restore = UnfinishedRestore.in(seen).map(UnfinishedRestore::problem);
         if (restore.isPresent()) {
@@ -100,8 +100,8 @@ public record MissingQuorumAdvice(ClusterView view, Observation seen) {
         return seen.dataDirectory().isEmpty() && (own.started() || OwnMemberFinder.hasRunHere(own, view, seen));
     }
 
-    private Condition condition(String finding, Fix fix) {
-        return new Condition(Condition.Kind.NO_QUORUM, "cluster " + view.id() + " " + finding, fix);
+    private Finding condition(String finding, Fix fix) {
+        return new Finding(Finding.Kind.NO_QUORUM, "cluster " + view.id() + " " + finding, fix);
     }
 
     private Fix toBringBack(List<Member> missing, List<Member> lost) {

@@ -14,7 +14,7 @@ import io.etcdaws.model.OwnMemberFinder;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceState;
 import io.etcdaws.model.aws.LifecycleTransition;
-import io.etcdaws.model.check.Condition;
+import io.etcdaws.model.check.Finding;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
 import java.time.Duration;
@@ -64,7 +64,7 @@ public record LearnerRules(ClusterView view, Observation observation) {
     }
 
     /** Reports the members of the group that have stayed unreached for longer than a proof takes. */
-    public static List<Condition> findUnreached(ClusterView view, Observation observation) {
+    public static List<Finding> findUnreached(ClusterView view, Observation observation) {
         return view.members().stream()
                 .filter(member -> observation.recordOf(member).unreachedSince().stream()
                         .anyMatch(since -> observation.hasPassed(UNTIL_REPORTED, since)))
@@ -75,16 +75,16 @@ public record LearnerRules(ClusterView view, Observation observation) {
                 .toList();
     }
 
-    private static Condition describeUnreached(Member member, Optional<String> unread) {
+    private static Finding describeUnreached(Member member, Optional<String> unread) {
         String reached = " other member has reached " + member + " at " + String.join(", ", member.peerUrlTexts())
                 + (member.learner() ? ", so it gets no vote" : ", so its instance does not go into service");
         return unread.isPresent()
-                ? new Condition(
-                        Condition.Kind.UNREACHED_MEMBER,
+                ? new Finding(
+                        Finding.Kind.UNREACHED_MEMBER,
                         "it is unknown whether any" + reached + ". A read has failed: " + unread.get(),
                         "let this node read /metrics of etcd on the other members")
-                : new Condition(
-                        Condition.Kind.UNREACHED_MEMBER,
+                : new Finding(
+                        Finding.Kind.UNREACHED_MEMBER,
                         "no" + reached,
                         "let the other members connect to etcd's ports on " + member
                                 + ". Check the firewall of its AMI, and its security group");

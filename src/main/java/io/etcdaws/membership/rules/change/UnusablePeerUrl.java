@@ -10,7 +10,7 @@ import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
-import io.etcdaws.model.check.Condition;
+import io.etcdaws.model.check.Finding;
 import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.PeerUrl;
@@ -92,7 +92,7 @@ public record UnusablePeerUrl(Member voter, Instance instance, HostAddress addre
                         .at(Fix.Machine.ONE);
     }
 
-    public Condition condition(DecisionPolicy policy) {
-        return new Condition(Condition.Kind.UNUSABLE_PEER_URL, describe(), fix(policy));
+    public Finding condition(DecisionPolicy policy) {
+        return new Finding(Finding.Kind.UNUSABLE_PEER_URL, describe(), fix(policy));
     }
 }

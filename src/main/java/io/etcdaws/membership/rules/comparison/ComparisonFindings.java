@@ -8,7 +8,7 @@ import io.etcdaws.model.DataDirectory.Identity;
 import io.etcdaws.model.LastComparedVoters;
 import io.etcdaws.model.OwnDataAgreement;
 import io.etcdaws.model.OwnDataAgreement.Verdict;
-import io.etcdaws.model.check.Condition;
+import io.etcdaws.model.check.Finding;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.model.time.MonotonicTime;
@@ -33,7 +33,7 @@ public record ComparisonFindings(
         Set<MemberId> side,
         int outvoted,
         int differences,
-        Optional<Condition> condition) {
+        Optional<Finding> condition) {
     public static final ComparisonFindings NONE =
             new ComparisonFindings(OwnDataAgreement.UNKNOWN, Set.of(), Set.of(), 0, 0, Optional.empty());
 
@@ -81,8 +81,8 @@ public record ComparisonFindings(
     /** Returns the findings after a comparison that began at this time. A comparison that decides nothing keeps the verdict. */
     public ComparisonFindings after(MemberDataComparison comparison, MonotonicTime began) {
         int seen = comparison.showsDifference() ? differences + 1 : 0;
-        Optional<Condition> difference = comparison.condition();
-        Optional<Condition> found = seen >= TIMES_FOR_PROOF ? difference : Optional.empty();
+        Optional<Finding> difference = comparison.condition();
+        Optional<Finding> found = seen >= TIMES_FOR_PROOF ? difference : Optional.empty();
         Set<MemberId> voters = new HashSet<>(started(comparison.voters()));
         if (hasOwn(comparison.agreeing())) {
             // Several members with other data may be copies of one another.
@@ -134,7 +134,7 @@ public record ComparisonFindings(
         return known >= ClusterView.quorumOf(comparison.voters().size()) && known > side.size();
     }
 
-    private Condition doubtMajority(MemberDataComparison comparison) {
+    private Finding doubtMajority(MemberDataComparison comparison) {
         return MemberDataComparison.undecided("the data of " + MemberDataComparison.names(comparison.differing())
                 + " differs from that of " + MemberDataComparison.names(comparison.majority())
                 + (side.size() < comparison.majority().size()

@@ -2,7 +2,7 @@ package io.etcdaws.membership.rules.comparison;
 
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.advice.ManualPage;
-import io.etcdaws.model.check.Condition;
+import io.etcdaws.model.check.Finding;
 import io.etcdaws.model.etcd.EtcdVersion;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
@@ -154,14 +154,14 @@ public record MemberDataComparison(List<Member> voters, List<Reading> readings, 
     }
 
     /** Returns the condition that reports a difference, or empty if there is no difference. */
-    public Optional<Condition> condition() {
+    public Optional<Finding> condition() {
         if (!disputing().isEmpty()) {
             return Optional.of(undecided("the data of " + sides() + ", and no majority of the voters agrees"));
         }
         return differing().isEmpty()
                 ? Optional.empty()
-                : Optional.of(new Condition(
-                        Condition.Kind.DATA_DIFFERS,
+                : Optional.of(new Finding(
+                        Finding.Kind.DATA_DIFFERS,
                         "the data of " + names(differing()) + " differs from that of the majority (" + names(majority())
                                 + ")",
                         "periodic mode on that node rebuilds its member. If it does not, see "
@@ -183,9 +183,9 @@ public record MemberDataComparison(List<Member> voters, List<Reading> readings, 
         return sides.getFirst() + " differs from that of " + String.join(" and of ", sides.subList(1, sides.size()));
     }
 
-    static Condition undecided(String finding) {
-        return new Condition(
-                Condition.Kind.DATA_DIFFERS,
+    static Finding undecided(String finding) {
+        return new Finding(
+                Finding.Kind.DATA_DIFFERS,
                 finding,
                 "find out which data is right, as " + ManualPage.RUNBOOKS.section("The data of a member differs")
                         + " says. Do not terminate any instance");

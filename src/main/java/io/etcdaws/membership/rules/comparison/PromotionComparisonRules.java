@@ -11,7 +11,7 @@ import io.etcdaws.model.OwnDataAgreement;
 import io.etcdaws.model.OwnMemberFinder;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PromotionCheckResult;
-import io.etcdaws.model.check.Condition;
+import io.etcdaws.model.check.Finding;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.model.time.MonotonicTime;
@@ -123,7 +123,7 @@ public final class PromotionComparisonRules {
             return Optional.empty();
         }
         if (!comparison.disputing().isEmpty() || comparison.differing().contains(own)) {
-            return comparison.condition().map(Condition::message);
+            return comparison.condition().map(Finding::message);
         }
         if (agreement.disputed() && agreement.of().equals(Optional.of(identity))) {
             return Optional.of("other members have contradicted the data of " + own);

@@ -14,7 +14,7 @@ import io.etcdaws.model.StoppedEtcdExamination.Flaw;
 import io.etcdaws.model.StoppedMemberData;
 import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.advice.Fix;
-import io.etcdaws.model.check.Condition;
+import io.etcdaws.model.check.Finding;
 
 /**
  * Delays the start of a member whose log ends before its database, or before the entry that is noted beside the peers file, or is on another volume than the noted one. It may have
@@ -67,16 +67,16 @@ public final class ShortWalRules {
                 .isPresent();
     }
 
-    public static Condition condition(Flaw flaw, Observation observation) {
+    public static Finding condition(Flaw flaw, Observation observation) {
         return mayStart(flaw, observation)
-                ? new Condition(
-                        Condition.Kind.BAD_DATA,
+                ? new Finding(
+                        Finding.Kind.BAD_DATA,
                         "the data on this node " + flaw + ". etcd gets the entries from the leader when it starts",
                         Fix.of("start etcd", ExternalCommand.START_ETCD.here())
                                 .then(
                                         "if it keeps exiting with \"tocommit is out of range\", remove the member",
                                         ExternalCommand.removeMember(flaw.of().member())))
-                : new Condition(Condition.Kind.BAD_DATA, describeWait(flaw, observation), fix(observation));
+                : new Finding(Finding.Kind.BAD_DATA, describeWait(flaw, observation), fix(observation));
     }
 
     private static Fix fix(Observation observation) {

@@ -14,7 +14,7 @@ import io.etcdaws.model.Observation;
 import io.etcdaws.model.OwnMemberFinder;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.advice.Problem;
-import io.etcdaws.model.check.Condition;
+import io.etcdaws.model.check.Finding;
 import io.etcdaws.model.etcd.DatabaseQuota;
 import io.etcdaws.model.etcd.DatabaseStatus;
 import io.etcdaws.model.etcd.EtcdOptions;
@@ -92,10 +92,10 @@ public record HarmfulStartRules(Observation observation, DecisionPolicy policy) 
     }
 
     /** Returns the harmful settings that need an operator. */
-    public List<Condition> conditions() {
+    public List<Finding> conditions() {
         return find().stream()
                 .filter(this::needsOperator)
-                .map(it -> new Condition(Condition.Kind.HARMFUL_SETTING, it.problem()))
+                .map(it -> new Finding(Finding.Kind.HARMFUL_SETTING, it.problem()))
                 .toList();
     }
 

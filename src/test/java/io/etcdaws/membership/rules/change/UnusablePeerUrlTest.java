@@ -17,7 +17,7 @@ import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.MembershipChange.Update;
 import io.etcdaws.model.aws.InstanceSighting;
 import io.etcdaws.model.aws.InstanceState;
-import io.etcdaws.model.check.Condition;
+import io.etcdaws.model.check.Finding;
 import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.PeerUrl;
@@ -43,7 +43,7 @@ class UnusablePeerUrlTest {
 
     private static boolean isReported(Scene scene) {
         return ConditionDetector.of(scene.observation(), scene.policy()).stream()
-                .anyMatch(it -> it.kind() == Condition.Kind.UNUSABLE_PEER_URL);
+                .anyMatch(it -> it.kind() == Finding.Kind.UNUSABLE_PEER_URL);
     }
 
     @ParameterizedTest

@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.etcdaws.membership.rules.Scene;
 import io.etcdaws.model.DataDirectory.Identity;
 import io.etcdaws.model.OwnDataAgreement.Verdict;
-import io.etcdaws.model.check.Condition;
+import io.etcdaws.model.check.Finding;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
@@ -52,7 +52,7 @@ class ComparisonFindingsTest {
         assertEquals(Verdict.PROVEN_TO_DIFFER, after(DIFFERS));
         assertEquals(Optional.of(agreed), findings.agreement().agreedAt());
         assertEquals(
-                Condition.Kind.DATA_DIFFERS, findings.condition().orElseThrow().kind());
+                Finding.Kind.DATA_DIFFERS, findings.condition().orElseThrow().kind());
     }
 
     @Test

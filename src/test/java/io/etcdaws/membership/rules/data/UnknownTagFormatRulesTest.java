@@ -11,7 +11,7 @@ import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.aws.TerminationNotice;
-import io.etcdaws.model.check.Condition;
+import io.etcdaws.model.check.Finding;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -50,8 +50,8 @@ class UnknownTagFormatRulesTest {
 
         assertDecides("continue-as-member", "write new", "is a member", scene);
         List<String> reported = ConditionDetector.of(scene.observation(), scene.policy()).stream()
-                .filter(condition -> condition.kind() == Condition.Kind.TAG_DIFFERS)
-                .map(Condition::message)
+                .filter(condition -> condition.kind() == Finding.Kind.TAG_DIFFERS)
+                .map(Finding::message)
                 .toList();
         assertEquals(List.of("the group's tag is \"c1 v2\", which this version of etcd-aws cannot read"), reported);
     }

@@ -11,7 +11,7 @@ import io.etcdaws.membership.rules.Scene;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.model.advice.Problem;
-import io.etcdaws.model.check.Condition;
+import io.etcdaws.model.check.Finding;
 import io.etcdaws.model.etcd.EtcdOptions;
 import io.etcdaws.model.etcd.NextEtcdStart;
 import io.etcdaws.platform.config.Defaults;
@@ -117,7 +117,7 @@ class HarmfulStartRulesTest {
     void aForgottenForceNewClusterIsAConditionOfAHealthyMember() {
         Scene scene = Scene.running("a", "a leader").with(start(FORCE, 0));
 
-        List<Condition> found = new HarmfulStartRules(scene.observation(), scene.policy()).conditions();
+        List<Finding> found = new HarmfulStartRules(scene.observation(), scene.policy()).conditions();
 
         assertEquals(1, found.size());
         assertTrue(found.get(0).message().contains("ETCD_FORCE_NEW_CLUSTER"));
@@ -311,7 +311,7 @@ class HarmfulStartRulesTest {
     })
     void aSettingThatMayIsolateEtcdIsAConditionOnlyWhileEtcdIsNotHealthy(String option, String named) {
         Scene down = member("a leader; b voter", option, 0);
-        List<Condition> found = new HarmfulStartRules(down.observation(), down.policy()).conditions();
+        List<Finding> found = new HarmfulStartRules(down.observation(), down.policy()).conditions();
         Scene up = down.peer("c", "serving");
 
         assertTrue(found.get(0).message().contains(named), found.toString());
