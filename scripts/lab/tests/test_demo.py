@@ -55,27 +55,33 @@ class DemoTest(DirectoryTest):
         self.machine()
         self.assertRegex(self.start("demo", "--all"), r"(?s)\Adownloading .*building the jar.*--etcd\n[^\n]*/my home/.*\ncut leader\n")
         self.assertNotIn("downloading", self.start())
-        self.assertRegex(self.etcd_of_commit(), r"\Asetup: installing etcd-of-commit.*\nETCD_OF_COMMIT=")
+        self.assertRegex(self.etcd_of_commit(), r"\AETCD_37=.*/etcd-v3")
 
-    def test_anAptWithoutADebianMirrorLeadsToTheDownload(self):
-        self.with_apt(mirror="")
-        self.machine()
-        self.assertRegex(self.etcd_of_commit(), "downloading .*\nETCD_OF_COMMIT=")
-        self.assertRegex(self.start(), "--etcd\n.*/etcd-v3")
-
-    def test_withADebianMirrorNothingIsDownloaded(self):
+    def test_theDownloadComesBeforeTheEtcdOfADebianMirror(self):
         self.with_apt(mirror="file:/mirror")
         self.machine()
-        said = self.start() + self.etcd_of_commit()
-        self.assertRegex(said, r"(?s)/etcd-3\.5\n.*ETCD_OF_COMMIT=")
-        self.assertNotIn("downloading", said)
+        self.assertRegex(self.etcd_of_commit(), r"\Adownloading .*\nETCD_37=.*/etcd-v3")
+        self.assertRegex(self.start(), "--etcd\n.*/etcd-v3")
 
-    def test_setupBuildsEtcdIfItReachesOnlyTheModulesOfGo(self):
+    def test_withoutTheDownloadTheDemoTakesTheEtcdOfADebianMirror(self):
+        self.with_apt(mirror="file:/mirror")
+        self.machine()
+        self.url += "/missing"
+        self.assertRegex(self.start(), r"(?s)going on with the etcd in .*--etcd\n[^\n]*/etcd-3\.5\n")
+        self.with_apt(mirror="")
+        self.assertRegex(self.start(code=1, LAB_HOME=self.directory / "other"), r"apt has no Debian mirror\n\Z")
+
+    def test_withoutTheDownloadSetupBuildsEtcdAndTheDemoUsesIt(self):
         self.machine()
         self.url += "/missing"
         self.assertRegex(self.etcd_of_commit(), r"set ETCD_RELEASES_URL\nsetup: with Go .*\n\Z")
-        self.stub("bin/go", "echo go1.27.0")
-        self.assertIn("building etcd", self.etcd_of_commit())
+        version = run("env", "-C", self.scripts.parent, "bash", "-c", "source scripts/lab/tools/machine.sh; etcd_of_new_stacks").strip()
+        self.stub("built", f"echo etcd Version: {version.removeprefix('v')}")
+        self.stub("bin/go", f'echo go1.27.0; [[ $3 != build ]] || cp {self.directory}/built "$8"')
+        self.assertRegex(self.etcd_of_commit(), f"(?s)building etcd {version} .*\nETCD_37=[^\n]*/etcd-{version}\n")
+        said = self.start()
+        self.assertRegex(said, f"--etcd\n.*/etcd-{version}\n")
+        self.assertNotIn("downloading", said)
 
     def test_anArchiveWithAnotherSumIsNeitherKeptNorRun(self):
         self.machine()
@@ -94,7 +100,7 @@ class DemoTest(DirectoryTest):
         self.stub("bin/javac", "echo javac 11.0.2")
         self.stub("bin/mvn", "echo Unrecognized VM option; exit 1")
         self.machine()
-        self.assertRegex(self.start(code=1, ETCD_35="/gone"), r"has 11.0\n.*mvn fails: Unrecognized VM option\n.*missing: /gone.*\n\Z")
+        self.assertRegex(self.start(code=1, ETCD_37="/gone"), r"has 11.0\n.*mvn fails: Unrecognized VM option\n.*missing: /gone.*\n\Z")
 
     def test_anOldJavaIsNamedBesideANewCompiler(self):
         self.stub("bin/java", """echo 'openjdk version "11.0.2"'""")
@@ -149,8 +155,9 @@ class DemoTest(DirectoryTest):
         (clone / "src/main/Old.java").unlink()
         self.assertIn("building", self.start())
 
-    def test_anEtcdOnThePathIsUsedIfItIsNewEnoughAndHasItsTools(self):
+    def test_withoutTheDownloadAnEtcdOnThePathIsUsedIfItIsNewEnoughAndHasItsTools(self):
         self.machine()
+        self.url += "/missing"
         for version, programs, is_used in (
             ("3.5.0", "etcd", False),
             ("3.3.25", "etcd etcdctl", False),
@@ -160,7 +167,9 @@ class DemoTest(DirectoryTest):
         ):
             for name in programs.split():
                 self.stub(f"bin/{name}", f"echo etcd Version: {version}")
-            self.assertEqual(is_used, f"--etcd\n{self.directory}/bin/etcd\n" in self.start(), f"{programs} of {version}")
+            self.assertEqual(is_used, f"--etcd\n{self.directory}/bin/etcd\n" in self.start(code=0 if is_used else 1), f"{programs} of {version}")
+        self.url = self.url.removesuffix("/missing")
+        self.assertRegex(self.start(), "--etcd\n.*/etcd-v3")
 
     def test_whatHasBrokenInTheCacheIsInstalledAgain(self):
         self.machine()
@@ -172,7 +181,7 @@ class DemoTest(DirectoryTest):
         next(cache.glob("etcd-v*/bin/etcd")).unlink()
         write(self.scripts.parent / "pyproject.toml", "")
         write(cache / "python-packages/.made-from", "")
-        self.assertRegex(self.etcd_of_commit(), r"downloading .*\nETCD_OF_COMMIT=.*\nsetup: installing python-packages")
+        self.assertRegex(self.etcd_of_commit(), r"downloading .*\nETCD_37=.*\nsetup: installing python-packages")
 
     def test_theDemoIgnoresCdpathAndGivesJavaALocale(self):
         self.stub("bin/java", "locale charmap")

@@ -35,7 +35,7 @@ class DemoStoryTest(DirectoryTest):
     def demo(self, etcd, *options):
         """The demo puts a class archive beside the jar."""
         jar = shutil.copy(JAR, self.directory)
-        said = run(SCRIPTS / "demo", "--jar", jar, *options, timeout=1200, ETCD_35=os.environ[etcd])
+        said = run(SCRIPTS / "demo", "--jar", jar, *options, timeout=1200, ETCD_37=os.environ[etcd])
         self.assertNotRegex(said, "SLF4J|WARNING")
         return said
 

@@ -126,7 +126,7 @@ class RunTest(DirectoryTest):
         self.assertIn("'wanted' != 'found'", run(self.command, code=1, PYTEST_ADDOPTS="-k passes"))
 
     def test_oneIntegrationTestRunsOnAMachineWithOnlyTheToolsOfACommit(self):
-        self.stub("scripts/lab/tools/setup", '[[ $1 == --commit ]] && echo "ETCD_OF_COMMIT=$PWD/tools"')
+        self.stub("scripts/lab/tools/setup", '[[ $1 == --commit ]] && echo "PATH=$PWD/tools/bin:$PATH"')
         self.stub("tools/bin/mvn", 'echo "$@"')
         self.assertIn("-Dit.test=JoinIT", run(self.command, "--only", "JoinIT"))
 

@@ -57,7 +57,7 @@ has_etcd() { # DIRECTORY
 
 etcd_of_new_stacks() { sed -n 's/^readonly ETCD_VERSION=/v/p' scripts/deploy; }
 
-# Prints a directory with bin/etcd and its tools, from etcd's own archive. Downloads it the first time.
+# Prints a directory with bin/etcd and its tools, in the release that new stacks get. Downloads etcd's own archive if they are missing.
 released_etcd() (
     version=$(etcd_of_new_stacks) architecture=$(uname -m) system=linux format=tar.gz unpack="tar -xzf" sum=sha256sum
     directory=$LAB_HOME/etcd-$version url=${ETCD_RELEASES_URL:-https://github.com/etcd-io/etcd/releases/download}/$version

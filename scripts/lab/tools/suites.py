@@ -92,14 +92,12 @@ def on_java_17(tag: str) -> str:
     return f"{make_archive(java, archive)}; {integration_tests(tag, forks=2, java=java, archive=archive)}"
 
 
-# Debian's etcd needs no compiler. The suites of the features run the same tests with the etcd of new stacks.
-WITH_ETCD_OF_COMMIT = 'unset ETCD_37; PATH="$ETCD_OF_COMMIT/bin:$PATH"; '
 # Another suite runs beside the unit tests, so a second process would only load and compile everything again.
 ONE_PROCESS = "-Dsurefire.forks=1"
 
 # scripts/test runs these. They need no root.
 COMMIT = [
-    Suite("capabilities", WITH_ETCD_OF_COMMIT + integration_tests("'capability&!thorough'", forks=2), ("commit",)),
+    Suite("capabilities", integration_tests("'capability&!thorough'", forks=2), ("commit",)),
     Suite("unit", unit_tests(f"{ONE_PROCESS} -DexcludedGroups=slow,root,thorough"), ("commit",), after=("classes",)),
     Suite("scripts", python_tests("scripts", "and not linters and not thorough"), ("commit", "deploy"), after=("tools",)),
 ]
@@ -107,8 +105,8 @@ COMMIT = [
 THOROUGH = [
     Suite("thorough-unit", unit_tests(f"{ONE_PROCESS} -Dgroups=thorough"), ("commit",), after=("classes",)),
     Suite("thorough-scripts", python_tests("scripts", "and not linters and thorough"), ("commit", "deploy"), after=("tools",)),
-    Suite("thorough-jar", WITH_ETCD_OF_COMMIT + integration_tests("thorough"), ("commit",)),
-    Suite("java-17", WITH_ETCD_OF_COMMIT + on_java_17("'capability&!thorough'"), ("commit",)),
+    Suite("thorough-jar", integration_tests("thorough"), ("commit",)),
+    Suite("java-17", on_java_17("'capability&!thorough'"), ("commit",)),
 ]
 LINTERS = [
     # After the jar, because two runs of Maven must not download the same file at once.
@@ -126,6 +124,7 @@ ALL = [
     java("dispute", "membership"),
     java("once-alone", "membership"),
     java("periodic", "membership"),
+    java("clients", "membership backup"),
     java("hindsight", "membership"),
     java("crashing-learner", "membership"),
     java("reachability", "membership", needs_root=True),
