@@ -1,9 +1,11 @@
 package io.etcdaws.model;
 
 import io.etcdaws.model.FoundClusters.Kind;
+import io.etcdaws.model.PeerState.Forming;
 import io.etcdaws.model.PeerState.HoldsData;
 import io.etcdaws.model.PeerState.MemberWithData;
 import io.etcdaws.model.PeerState.NotServing;
+import io.etcdaws.model.PeerState.Rejected;
 import io.etcdaws.model.PeerState.Serving;
 import io.etcdaws.model.PeerState.Silent;
 import io.etcdaws.model.aws.LocalNode;
@@ -89,10 +91,11 @@ public final class ClusterFinder {
 
     /** The cluster of an etcd that runs but has had no quorum since its start. */
     public static Optional<ClusterId> waitsFor(PeerState state) {
-        if (state instanceof PeerState.Forming forming) {
-            return Optional.of(forming.cluster());
-        }
-        return state instanceof HoldsData data ? Optional.of(data.cluster()) : Optional.empty();
+        return switch (state) {
+            case Forming forming -> Optional.of(forming.cluster());
+            case HoldsData data -> Optional.of(data.cluster());
+            case Serving _, NotServing _, Silent _, Rejected _ -> Optional.empty();
+        };
     }
 
     private static FoundClusters findWithQuorum(
@@ -240,7 +243,11 @@ public final class ClusterFinder {
      * connections. An address that was not probed does not count.
      */
     public static boolean isUnresponsive(PeerState state) {
-        return state instanceof NotServing || (state instanceof Silent && !state.equals(Silent.NOT_ASKED));
+        return switch (state) {
+            case NotServing _ -> true;
+            case Silent silent -> !silent.equals(Silent.NOT_ASKED);
+            case Serving _, Forming _, HoldsData _, Rejected _ -> false;
+        };
     }
 
     private static PeerState asSeenOf(Member member, ClusterId cluster, PeerState state) {

@@ -1,7 +1,12 @@
 package io.etcdaws.model;
 
+import io.etcdaws.model.MembershipChange.Add;
+import io.etcdaws.model.MembershipChange.Promote;
+import io.etcdaws.model.MembershipChange.Remove;
+import io.etcdaws.model.MembershipChange.Update;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.DatabaseStatus;
+import io.etcdaws.model.etcd.EtcdVersion;
 import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
@@ -139,6 +144,14 @@ public record ClusterView(
                 : Optional.empty();
     }
 
+    /** The member's version of etcd. A member that does not serve counts as having the oldest one. */
+    public EtcdVersion versionOf(Member member) {
+        return EtcdVersion.parse(
+                stateOf(member) instanceof PeerState.Serving serving
+                        ? serving.versions().server()
+                        : "");
+    }
+
     /** The member's database file; unknown if the member does not serve. */
     public DatabaseStatus databaseOf(Member member) {
         return stateOf(member) instanceof PeerState.Serving serving ? serving.database() : DatabaseStatus.UNKNOWN;
@@ -177,9 +190,10 @@ public record ClusterView(
     }
 
     public int votersAfter(MembershipChange change) {
-        return change instanceof MembershipChange.Remove remove
-                ? votersExcept(remove.member()).size()
-                : voters().size() + (change.givesVote() ? 1 : 0);
+        return switch (change) {
+            case Remove(var member, var _) -> votersExcept(member).size();
+            case Add _, Promote _, Update _ -> voters().size() + (change.givesVote() ? 1 : 0);
+        };
     }
 
     private static int marginOf(Stream<Member> counted, int voters) {

@@ -9,18 +9,6 @@ import java.util.OptionalLong;
 
 /** A change of the membership. */
 public sealed interface MembershipChange {
-    interface Visitor<R> {
-        R on(Add add);
-
-        R on(Remove remove);
-
-        R on(Promote promote);
-
-        R on(Update update);
-    }
-
-    <R> R accept(Visitor<R> visitor);
-
     /** The kinds of change. Their names are released, in metrics and audit records. */
     enum Kind {
         ADD("add"),
@@ -46,7 +34,11 @@ public sealed interface MembershipChange {
     Optional<MemberId> changedMember();
 
     default boolean givesVote() {
-        return this instanceof Promote || (this instanceof Add add && !add.learner());
+        return switch (this) {
+            case Add(var _, var learner) -> !learner;
+            case Promote _ -> true;
+            case Remove _, Update _ -> false;
+        };
     }
 
     /** Whether a member list shows this change. */
@@ -62,11 +54,6 @@ public sealed interface MembershipChange {
         @Override
         public Optional<MemberId> changedMember() {
             return Optional.empty();
-        }
-
-        @Override
-        public <R> R accept(Visitor<R> visitor) {
-            return visitor.on(this);
         }
 
         @Override
@@ -111,11 +98,6 @@ public sealed interface MembershipChange {
         }
 
         @Override
-        public <R> R accept(Visitor<R> visitor) {
-            return visitor.on(this);
-        }
-
-        @Override
         public String toString() {
             return "remove " + member;
         }
@@ -136,11 +118,6 @@ public sealed interface MembershipChange {
         @Override
         public Optional<MemberId> changedMember() {
             return Optional.of(member.id());
-        }
-
-        @Override
-        public <R> R accept(Visitor<R> visitor) {
-            return visitor.on(this);
         }
 
         @Override
@@ -167,11 +144,6 @@ public sealed interface MembershipChange {
         @Override
         public Optional<MemberId> changedMember() {
             return Optional.of(member.id());
-        }
-
-        @Override
-        public <R> R accept(Visitor<R> visitor) {
-            return visitor.on(this);
         }
 
         @Override

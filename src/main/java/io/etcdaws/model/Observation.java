@@ -247,9 +247,7 @@ public record Observation(
                 .flatMap(instance -> instance.address().stream())
                 .map(address -> peers.getOrDefault(address, PeerState.Silent.NOT_ASKED))
                 .toList();
-        return !others.isEmpty()
-                && others.stream()
-                        .allMatch(state -> state instanceof PeerState.Silent || state instanceof PeerState.Rejected);
+        return !others.isEmpty() && others.stream().allMatch(PeerState::isUnknown);
     }
 
     public PeerState ownEtcd() {

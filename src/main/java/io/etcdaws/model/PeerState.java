@@ -71,6 +71,14 @@ public sealed interface PeerState {
         return false;
     }
 
+    /** Whether the probe has learned neither what runs there, nor that nothing does. */
+    default boolean isUnknown() {
+        return switch (this) {
+            case Silent _, Rejected _ -> true;
+            case Serving _, Forming _, HoldsData _, NotServing _ -> false;
+        };
+    }
+
     /** Whether its etcd accepts connections, and does not answer. */
     default boolean hangs() {
         return this instanceof Silent silent && silent.acceptsConnections();

@@ -10,7 +10,6 @@ import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.etcd.EtcdEndpoint;
-import io.etcdaws.model.etcd.EtcdVersion;
 import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
@@ -188,7 +187,8 @@ public record MemberHashComparer(MaintenanceClient client, Function<HostAddress,
         Optional<MemberDataComparison> compareDrifted() {
             return findDrift()
                     .map(drift -> drift.addTo(
-                            new Reader(seen, view, drift.others()).compareHashes(false), version(drift.member())))
+                            new Reader(seen, view, drift.others()).compareHashes(false),
+                            view.versionOf(drift.member())))
                     .filter(MemberDataComparison::showsDifference);
         }
 
@@ -231,13 +231,13 @@ public record MemberHashComparer(MaintenanceClient client, Function<HostAddress,
             KeysHash hash = awaitHash(endpoint(member), PRESENT, limit(member));
             // See ifStillAt.
             revision = hash.revision() == hash.compacted() ? PRESENT : hash.revision();
-            return Reading.ofHash(member, version(member), hash.revision(), hash.compacted(), hash.hash());
+            return Reading.ofHash(member, view.versionOf(member), hash.revision(), hash.compacted(), hash.hash());
         }
 
         private Reading hash(Member member) {
             KeysHash hash = awaitHash(endpoint(member), revision, limit(member));
             long at = revision == PRESENT ? hash.revision() : revision;
-            return Reading.ofHash(member, version(member), at, hash.compacted(), hash.hash());
+            return Reading.ofHash(member, view.versionOf(member), at, hash.compacted(), hash.hash());
         }
 
         /** Keeps only the readings that a member gives twice. If all keys are deleted, a hash also depends on the progress of a compaction. */
@@ -301,11 +301,6 @@ public record MemberHashComparer(MaintenanceClient client, Function<HostAddress,
         /** Returns the timeout for a member's hash. It grows with the database, because the member may have to read the whole file from its disk. */
         private Duration limit(Member member) {
             return Duration.ofSeconds(10 + view.databaseOf(member).size() / SLOWEST_BYTES_PER_SECOND);
-        }
-
-        private EtcdVersion version(Member member) {
-            return EtcdVersion.parse(
-                    ((PeerState.Serving) view.stateOf(member)).versions().server());
         }
 
         private EtcdEndpoint endpoint(Member member) {

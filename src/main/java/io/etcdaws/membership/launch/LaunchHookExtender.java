@@ -106,11 +106,13 @@ public final class LaunchHookExtender extends AbstractBehavior<LaunchHookExtende
 
     private Behavior<Command> onScanned(Scanned scanned) {
         LocalNode self = scanned.self();
-        if (scanned.reply() instanceof GroupScanner.Scanned it) {
-            return extendIfDue(self, it.group(), LaunchHookHeartbeatRules.whyExtended(it.group(), self.id()));
-        }
-        String why = ((GroupScanner.CallFailed) scanned.reply()).failure().getMessage();
-        return logIfNew(log::warn, "cannot find out whether the launch hook must be extended: " + why);
+        return switch (scanned.reply()) {
+            case GroupScanner.Scanned(var group, var _) ->
+                extendIfDue(self, group, LaunchHookHeartbeatRules.whyExtended(group, self.id()));
+            case GroupScanner.CallFailed(var failure) ->
+                logIfNew(
+                        log::warn, "cannot find out whether the launch hook must be extended: " + failure.getMessage());
+        };
     }
 
     private Behavior<Command> extendIfDue(LocalNode self, ScalingGroup group, Optional<String> why) {

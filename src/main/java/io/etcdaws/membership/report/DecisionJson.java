@@ -20,69 +20,62 @@ import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.etcd.InitialCluster;
 import io.etcdaws.platform.Json;
-import java.util.Map;
-import java.util.Objects;
 
 /** A decision as JSON, for programs that read plans and the status. */
 public final class DecisionJson {
-    /** The released name of each kind of decision. */
-    static final Map<Class<? extends Decision>, String> KINDS = Map.ofEntries(
-            Map.entry(WritePeersFile.class, "write-peers-file"),
-            Map.entry(KeepPeersFile.class, "keep-peers-file"),
-            Map.entry(SetAside.class, "set-aside"),
-            Map.entry(StopEtcd.class, "stop-etcd"),
-            Map.entry(ChangeMembership.class, "change-membership"),
-            Map.entry(CompareFirst.class, "wait"),
-            Map.entry(Converged.class, "converged"),
-            Map.entry(TransferLeadership.class, "move-leadership"),
-            Map.entry(WriteTag.class, "write-tag"),
-            Map.entry(CompleteLifecycle.class, "complete-lifecycle"),
-            Map.entry(HoldLifecycle.class, "hold-lifecycle"),
-            Map.entry(WaitForOtherNode.class, "wait-for-other-node"),
-            Map.entry(Wait.class, "wait"),
-            Map.entry(Refuse.class, "refuse"));
-
     private final JsonObject json = new JsonObject();
 
     private DecisionJson() {}
 
     public static JsonObject of(Decision decision) {
         DecisionJson all = new DecisionJson()
-                .with("kind", Objects.requireNonNull(KINDS.get(decision.getClass())))
+                .with("kind", kindOf(decision))
                 .with("summary", decision.summary())
                 .with("rule", decision.reason().rule())
                 .with("why", decision.reason().why());
         all.json.add("evidence", Json.tree(decision.reason().evidence()));
-        all.addFieldsOf(decision);
-        return all.json;
+        return all.withFieldsOf(decision).json;
     }
 
-    private void addFieldsOf(Decision decision) {
-        if (decision instanceof WritePeersFile write) {
-            add(write.content());
-        } else if (decision instanceof Converged converged) {
-            add(converged.content());
-        } else if (decision instanceof ChangeMembership change) {
-            with("change", change.change());
-        } else if (decision instanceof WaitForOtherNode left) {
-            with("change", left.change()).with("node", left.to());
-        } else if (decision instanceof TransferLeadership move) {
-            with("to", move.to());
-        } else if (decision instanceof WriteTag write) {
-            with("tag", write.tag());
-        } else if (decision instanceof CompleteLifecycle complete) {
-            with("transition", ObservationText.name(complete.transition()));
-        } else if (decision instanceof HoldLifecycle hold) {
-            with("transition", ObservationText.name(hold.transition()))
-                    .with("waitingFor", hold.waitingFor())
-                    .add(hold.fix());
-        } else if (decision instanceof CompareFirst compare) {
-            with("waitingFor", CompareFirst.WAITING_FOR).add(compare.fix());
-        } else if (decision instanceof Wait wait) {
-            with("waitingFor", wait.waitingFor()).add(wait.fix());
-        } else if (decision instanceof Refuse refuse) {
-            add(refuse.fix());
-        }
+    /** Returns the released name of a decision's kind. */
+    private static String kindOf(Decision decision) {
+        return switch (decision) {
+            case WritePeersFile _ -> "write-peers-file";
+            case KeepPeersFile _ -> "keep-peers-file";
+            case Converged _ -> "converged";
+            case Refuse _ -> "refuse";
+            case SetAside _ -> "set-aside";
+            case StopEtcd _ -> "stop-etcd";
+            case ChangeMembership _ -> "change-membership";
+            case TransferLeadership _ -> "move-leadership";
+            case WriteTag _ -> "write-tag";
+            case CompleteLifecycle _ -> "complete-lifecycle";
+            case HoldLifecycle _ -> "hold-lifecycle";
+            case WaitForOtherNode _ -> "wait-for-other-node";
+            case Wait _, CompareFirst _ -> "wait";
+        };
+    }
+
+    private DecisionJson withFieldsOf(Decision decision) {
+        return switch (decision) {
+            case WritePeersFile(var content, var _) -> with(content);
+            case Converged(var content, var _) -> with(content);
+            case Refuse(var fix, var _) -> with(fix);
+            case ChangeMembership due -> with("change", due.change());
+            case TransferLeadership move -> with("to", move.to());
+            case WriteTag(var tag, var _) -> with("tag", tag);
+            case CompleteLifecycle(var transition, var _) -> with("transition", ObservationText.name(transition));
+            case HoldLifecycle(var transition, var waitingFor, var fix, var _) ->
+                with("transition", ObservationText.name(transition))
+                        .with("waitingFor", waitingFor)
+                        .with(fix);
+            case WaitForOtherNode(var change, var node, var _) ->
+                with("change", change).with("node", node);
+            case Wait wait -> with("waitingFor", wait.waitingFor()).with(wait.fix());
+            case CompareFirst compare ->
+                with("waitingFor", CompareFirst.WAITING_FOR).with(compare.fix());
+            case KeepPeersFile _, SetAside _, StopEtcd _ -> this;
+        };
     }
 
     private DecisionJson with(String key, Object value) {
@@ -90,15 +83,16 @@ public final class DecisionJson {
         return this;
     }
 
-    private void add(Fix fix) {
+    private DecisionJson with(Fix fix) {
         json.add("advice", Json.tree(fix.shown()));
-        with("fix", fix);
+        return with("fix", fix);
     }
 
-    private void add(InitialCluster content) {
+    private DecisionJson with(InitialCluster content) {
         with("initialClusterState", ObservationText.name(content.state()));
         json.add(
                 "initialCluster",
                 Json.tree(content.entries().stream().map(String::valueOf).toList()));
+        return this;
     }
 }

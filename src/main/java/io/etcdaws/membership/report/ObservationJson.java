@@ -6,7 +6,12 @@ import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.PeerState;
+import io.etcdaws.model.PeerState.Forming;
+import io.etcdaws.model.PeerState.HoldsData;
+import io.etcdaws.model.PeerState.NotServing;
+import io.etcdaws.model.PeerState.Rejected;
 import io.etcdaws.model.PeerState.Serving;
+import io.etcdaws.model.PeerState.Silent;
 import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.etcd.ClusterId;
@@ -90,14 +95,16 @@ public final class ObservationJson {
         json.addProperty("address", address.host());
         json.addProperty("state", state.kind().inJson());
         json.addProperty("detail", state.describe());
-        state.reportedCluster().ifPresent(cluster -> addCluster(json, cluster, state.reportedMembers()));
-        if (state instanceof PeerState.Forming forming) {
-            addCluster(json, forming.cluster(), forming.members());
-        }
-        if (state instanceof Serving serving) {
-            json.addProperty("version", serving.versions().server());
-            json.addProperty("clusterVersion", serving.clusterVersion());
-            json.addProperty("healthy", serving.healthy());
+        switch (state) {
+            case Serving serving -> {
+                addCluster(json, serving.cluster(), serving.members());
+                json.addProperty("version", serving.versions().server());
+                json.addProperty("clusterVersion", serving.clusterVersion());
+                json.addProperty("healthy", serving.healthy());
+            }
+            case Forming(var cluster, var members) -> addCluster(json, cluster, members);
+            case HoldsData(var cluster, var members, var _) -> addCluster(json, cluster, members);
+            case NotServing _, Silent _, Rejected _ -> {}
         }
         return json;
     }

@@ -8,7 +8,9 @@ import io.etcdaws.membership.round.ports.ReconcilerPorts;
 import io.etcdaws.membership.rules.GroupTagRules;
 import io.etcdaws.membership.rules.StartWithOwnDataRules;
 import io.etcdaws.membership.rules.decision.Decision;
+import io.etcdaws.membership.rules.decision.Decision.AboutPeersFile;
 import io.etcdaws.membership.rules.decision.Decision.ChangeMembership;
+import io.etcdaws.membership.rules.decision.Decision.CompareFirst;
 import io.etcdaws.membership.rules.decision.Decision.CompleteLifecycle;
 import io.etcdaws.membership.rules.decision.Decision.Converged;
 import io.etcdaws.membership.rules.decision.Decision.HoldLifecycle;
@@ -76,7 +78,7 @@ final class DecisionExecutor extends AbstractBehavior<DecisionExecutor.Command> 
 
     /** Carries out a decision about the peers file. Such a decision may have needed no whole round. */
     record PlaceFile(
-            Decision decision, StartFacts facts, Supplier<MonotonicTime> clock, ActorRef<ActionOutcome> replyTo)
+            AboutPeersFile decision, StartFacts facts, Supplier<MonotonicTime> clock, ActorRef<ActionOutcome> replyTo)
             implements Command {
         boolean settled() {
             return facts.seen().filter(Observation::isSettled).isPresent();
@@ -226,43 +228,48 @@ final class DecisionExecutor extends AbstractBehavior<DecisionExecutor.Command> 
         return new GroupTagRules(request.seen(), ports.policy());
     }
 
-    /** Passes a decision to the actor that is in charge. All other decisions are about the peers file. */
+    /** Carries out a decision, or passes it to the actor that is in charge. */
     private Behavior<Command> route(Execute request) {
-        Decision decision = request.decision();
         Observation seen = request.seen();
         ActorRef<ActionOutcome> replyTo = request.replyTo();
-        if (decision instanceof ChangeMembership change) {
-            progress.doing("asking etcd to " + change.change() + " (it may still take effect; run again to continue)");
-            members.tell(new MemberDecisionExecutor.Change(change, seen, request.probed(), replyTo));
-        } else if (decision instanceof TransferLeadership move) {
-            progress.doing("transferring the leadership to " + move.to());
-            members.tell(new MemberDecisionExecutor.Transfer(move, seen, request.probed(), replyTo));
-        } else if (decision instanceof WriteTag write) {
-            tag(write, seen, replyTo);
-        } else if (decision instanceof CompleteLifecycle complete) {
-            progress.doing("completing the lifecycle action");
-            hookKeeper.tell(new LifecycleHookKeeper.Complete(complete.transition(), seen, replyTo));
-        } else if (decision instanceof HoldLifecycle hold) {
-            progress.doing("extending the lifecycle action");
-            hookKeeper.tell(new LifecycleHookKeeper.Hold(hold, seen, replyTo));
-        } else if (decision instanceof SetAside) {
-            progress.doing("setting the old data on this node aside");
-            replyLater(replyTo, data.setAside());
-        } else if (decision instanceof StopEtcd) {
-            progress.doing("stopping the etcd on this node");
-            replyLater(replyTo, data.stopEtcd());
-        } else if (decision instanceof Decision.CompareFirst compare) {
-            if (compare.possible()) {
-                promotionChecker.tell(
-                        new PromotionDataChecker.Compare(seen, compare.vote().basis()));
+        switch (request.decision()) {
+            case AboutPeersFile decision ->
+                placeFile(new PlaceFile(decision, StartFacts.of(seen), request.clock(), replyTo));
+            case ChangeMembership change -> {
+                progress.doing(
+                        "asking etcd to " + change.change() + " (it may still take effect; run again to continue)");
+                members.tell(new MemberDecisionExecutor.Change(change, seen, request.probed(), replyTo));
             }
-            replyTo.tell(ActionOutcome.waitFor(Decision.CompareFirst.WAITING_FOR));
-        } else if (decision instanceof WaitForOtherNode left) {
-            replyTo.tell(ActionOutcome.waitFor(left.to() + " to " + left.change()));
-        } else if (decision instanceof Wait wait) {
-            replyTo.tell(ActionOutcome.waitFor(wait.waitingFor()));
-        } else {
-            placeFile(new PlaceFile(decision, StartFacts.of(seen), request.clock(), replyTo));
+            case TransferLeadership move -> {
+                progress.doing("transferring the leadership to " + move.to());
+                members.tell(new MemberDecisionExecutor.Transfer(move, seen, request.probed(), replyTo));
+            }
+            case WriteTag write -> tag(write, seen, replyTo);
+            case CompleteLifecycle(var transition, var _) -> {
+                progress.doing("completing the lifecycle action");
+                hookKeeper.tell(new LifecycleHookKeeper.Complete(transition, seen, replyTo));
+            }
+            case HoldLifecycle hold -> {
+                progress.doing("extending the lifecycle action");
+                hookKeeper.tell(new LifecycleHookKeeper.Hold(hold, seen, replyTo));
+            }
+            case SetAside _ -> {
+                progress.doing("setting the old data on this node aside");
+                replyLater(replyTo, data.setAside());
+            }
+            case StopEtcd _ -> {
+                progress.doing("stopping the etcd on this node");
+                replyLater(replyTo, data.stopEtcd());
+            }
+            case CompareFirst(var vote, var possible) -> {
+                if (possible) {
+                    promotionChecker.tell(new PromotionDataChecker.Compare(seen, vote.basis()));
+                }
+                replyTo.tell(ActionOutcome.waitFor(CompareFirst.WAITING_FOR));
+            }
+            case WaitForOtherNode(var change, var node, var _) ->
+                replyTo.tell(ActionOutcome.waitFor(node + " to " + change));
+            case Wait wait -> replyTo.tell(ActionOutcome.waitFor(wait.waitingFor()));
         }
         return this;
     }
@@ -275,22 +282,23 @@ final class DecisionExecutor extends AbstractBehavior<DecisionExecutor.Command> 
     // These methods put the peers file in place, and let etcd start.
 
     private Behavior<Command> placeFile(PlaceFile task) {
-        if (task.decision() instanceof Refuse refuse) {
-            ActionOutcome refused = new ActionOutcome.Last(RunResult.refused(refuse));
-            return replyLater(task.replyTo(), noted.handle((_, _) -> refused));
-        }
-        if (task.decision() instanceof Converged converged) {
-            return writeFile(task, converged.content());
-        }
-        if (task.decision() instanceof WritePeersFile write) {
-            if (write.reason().rule() == Rule.START_WITH_OWN_DATA) {
-                warnOfOtherPeerUrl(task, write.content());
+        return switch (task.decision()) {
+            case WritePeersFile(var content, var reason) -> {
+                if (reason.rule() == Rule.START_WITH_OWN_DATA) {
+                    warnOfOtherPeerUrl(task, content);
+                }
+                yield isTooLateToForm(task) ? observeAgain(task) : writeFile(task, content);
             }
-            return isTooLateToForm(task) ? observeAgain(task) : writeFile(task, write.content());
-        }
-        if (!(task.decision() instanceof KeepPeersFile)) {
-            throw new IllegalStateException("not a decision about the peers file: " + task.decision());
-        }
+            case KeepPeersFile _ -> keepFile(task);
+            case Converged(var content, var _) -> writeFile(task, content);
+            case Refuse refuse -> {
+                ActionOutcome refused = new ActionOutcome.Last(RunResult.refused(refuse));
+                yield replyLater(task.replyTo(), noted.handle((_, _) -> refused));
+            }
+        };
+    }
+
+    private Behavior<Command> keepFile(PlaceFile task) {
         boolean differs = task.facts()
                 .earlier()
                 .peersFile()

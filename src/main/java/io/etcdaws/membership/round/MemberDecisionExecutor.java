@@ -216,23 +216,23 @@ final class MemberDecisionExecutor extends AbstractBehavior<MemberDecisionExecut
 
     private ActionOutcome outcomeOf(ChangeOutcome outcome) {
         String detail = outcome.detail();
-        if (outcome instanceof ChangeOutcome.NoRoomForLearner) {
-            return ActionOutcome.goOn(Ending.NO_ROOM_FOR_LEARNER, "etcd refused the learner: " + detail);
-        }
-        return switch (outcome.kind()) {
-            case CHANGED -> {
+        return switch (outcome) {
+            case ChangeOutcome.Changed _ -> {
                 log.info("done: {}", detail);
                 refusalsSinceLastChange = 0;
                 yield ActionOutcome.goOn(Ending.PROGRESS, detail);
             }
-            case OVERTAKEN -> conflict("the members to stay unchanged").because(detail + "; checking again");
-            case UNCERTAIN -> {
+            case ChangeOutcome.Overtaken _ ->
+                conflict("the members to stay unchanged").because(detail + "; checking again");
+            case ChangeOutcome.Uncertain _ -> {
                 log.warn("cannot tell whether the change took effect: {}; checking again", detail);
                 yield conflict("the result of the change");
             }
-            case LOCKED ->
+            case ChangeOutcome.Locked _ ->
                 conflict("the membership lock: " + detail).because(detail + "; waiting until it has finished");
-            case REFUSED -> refused(outcome);
+            case ChangeOutcome.NoRoomForLearner _ ->
+                ActionOutcome.goOn(Ending.NO_ROOM_FOR_LEARNER, "etcd refused the learner: " + detail);
+            case ChangeOutcome.Refused refusal -> refused(refusal);
         };
     }
 
@@ -240,7 +240,7 @@ final class MemberDecisionExecutor extends AbstractBehavior<MemberDecisionExecut
         return ActionOutcome.waitFor(Ending.CONFLICT, awaited);
     }
 
-    private ActionOutcome refused(ChangeOutcome refusal) {
+    private ActionOutcome refused(ChangeOutcome.Refused refusal) {
         refusalsSinceLastChange++;
         boolean mayRetry =
                 ports.isPeriodic() || refusalsSinceLastChange < ports.settings().refusals();

@@ -12,6 +12,7 @@ import io.etcdaws.membership.rules.PlanRules;
 import io.etcdaws.membership.rules.StartGate;
 import io.etcdaws.membership.rules.comparison.PromotionComparisonRules;
 import io.etcdaws.membership.rules.decision.Decision;
+import io.etcdaws.membership.rules.decision.Decision.AboutPeersFile;
 import io.etcdaws.membership.rules.start.StartFacts;
 import io.etcdaws.model.DecisionPolicy.Role;
 import io.etcdaws.model.LastSnapshotState;
@@ -207,20 +208,17 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
     }
 
     private Behavior<Command> onObserved(RoundObserver.Reply reply) {
-        if (reply instanceof RoundObserver.StartObserved start) {
-            return onStartObserved(start.facts());
-        }
-        if (reply instanceof RoundObserver.Found found) {
-            return decide(addOwnFacts(found.findings()), found);
-        }
-        if (reply instanceof RoundObserver.Unlisted unlisted) {
-            return goOn(ActionOutcome.waitFor("the group to list this instance").because(unlisted.why()));
-        }
-        if (reply instanceof RoundObserver.LockedOut lockedOut) {
-            launchExtender.tell(new LaunchHookExtender.LockedOut(lockedOut.self()));
-            return goOn(ActionOutcome.waitFor("another etcd-aws process on this machine"));
-        }
-        return startWithOwnDataOrFail((RoundObserver.Failed) reply);
+        return switch (reply) {
+            case RoundObserver.StartObserved(var facts) -> onStartObserved(facts);
+            case RoundObserver.Found found -> decide(addOwnFacts(found.findings()), found);
+            case RoundObserver.Unlisted(var why) ->
+                goOn(ActionOutcome.waitFor("the group to list this instance").because(why));
+            case RoundObserver.LockedOut(var self) -> {
+                launchExtender.tell(new LaunchHookExtender.LockedOut(self));
+                yield goOn(ActionOutcome.waitFor("another etcd-aws process on this machine"));
+            }
+            case RoundObserver.Failed failed -> startWithOwnDataOrFail(failed);
+        };
     }
 
     /** Adds what only this process knows to the findings. That includes the latest notice, so a node that was told to terminate during the probes does not join. */
@@ -280,7 +278,8 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
 
     /** If AWS or the metadata has failed, etcd starts with its own data if that is safe. Otherwise the round fails. */
     private Behavior<Command> startWithOwnDataOrFail(RoundObserver.Failed failed) {
-        Optional<Decision> decision = failed.start().flatMap(facts -> new StartGate(facts, ports.policy()).decide());
+        Optional<AboutPeersFile> decision =
+                failed.start().flatMap(facts -> new StartGate(facts, ports.policy()).decide());
         if (decision.isEmpty()) {
             return fail(failed.result());
         }
@@ -288,7 +287,7 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
         return actWithoutRound(decision.get(), failed.start().orElseThrow());
     }
 
-    private Behavior<Command> actWithoutRound(Decision decision, StartFacts facts) {
+    private Behavior<Command> actWithoutRound(AboutPeersFile decision, StartFacts facts) {
         reporter.decided(decision, facts);
         progress.decided(decision);
         return act(replyTo -> new DecisionExecutor.PlaceFile(decision, facts, ports::now, replyTo));
@@ -304,7 +303,10 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
 
     private Behavior<Command> onActed(ActionOutcome outcome) {
         acting = false;
-        return outcome instanceof ActionOutcome.GoOn it ? goOn(it) : fail(((ActionOutcome.Last) outcome).result());
+        return switch (outcome) {
+            case ActionOutcome.GoOn next -> goOn(next);
+            case ActionOutcome.Last(var last) -> fail(last);
+        };
     }
 
     // Step 4: End the round, and pause until the next one.

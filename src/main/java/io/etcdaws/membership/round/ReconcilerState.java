@@ -4,8 +4,14 @@ import io.etcdaws.membership.round.ActionOutcome.Ending;
 import io.etcdaws.membership.rules.LastHealthyPeers;
 import io.etcdaws.membership.rules.change.ChangeTurnRules;
 import io.etcdaws.membership.rules.decision.Decision;
+import io.etcdaws.membership.rules.decision.Decision.AboutPeersFile;
+import io.etcdaws.membership.rules.decision.Decision.ChangeMembership;
 import io.etcdaws.membership.rules.decision.Decision.CompleteLifecycle;
+import io.etcdaws.membership.rules.decision.Decision.SetAside;
+import io.etcdaws.membership.rules.decision.Decision.StopEtcd;
 import io.etcdaws.membership.rules.decision.Decision.TransferLeadership;
+import io.etcdaws.membership.rules.decision.Decision.Waiting;
+import io.etcdaws.membership.rules.decision.Decision.WriteTag;
 import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.model.ActionResults;
 import io.etcdaws.model.ActionResults.LearnerRefusal;
@@ -132,17 +138,19 @@ record ReconcilerState(
     }
 
     private OwnLifecycleTracker lifecycleAfter(Decision decision, Ending ending, MonotonicTime now) {
-        if (decision instanceof CompleteLifecycle complete
-                && (ending == Ending.GROUP_CALLED || ending == Ending.POSTPONED)) {
+        return switch (decision) {
             // The hook counts as handled even if no hook of etcd-aws was waiting, because etcd-aws must not complete
             // other hooks.
-            return lifecycle.handled(complete.transition(), now);
-        }
-        boolean leavesLeadership = decision instanceof TransferLeadership
-                && decision.reason().rule().isLeaving();
-        return leavesLeadership && ending == Ending.PROGRESS
-                ? lifecycle.with(lifecycle.notices().afterTransfer())
-                : lifecycle;
+            case CompleteLifecycle(var transition, var _) ->
+                ending == Ending.GROUP_CALLED || ending == Ending.POSTPONED
+                        ? lifecycle.handled(transition, now)
+                        : lifecycle;
+            case TransferLeadership move ->
+                move.reason().rule().isLeaving() && ending == Ending.PROGRESS
+                        ? lifecycle.with(lifecycle.notices().afterTransfer())
+                        : lifecycle;
+            case AboutPeersFile _, Waiting _, ChangeMembership _, SetAside _, StopEtcd _, WriteTag _ -> lifecycle;
+        };
     }
 
     private Optional<LearnerRefusal> learnerRefusalAfter(Ending ending) {

@@ -2,9 +2,20 @@ package io.etcdaws.membership.round;
 
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Decision.ChangeMembership;
-import io.etcdaws.membership.rules.decision.Decision.Progress;
+import io.etcdaws.membership.rules.decision.Decision.CompareFirst;
+import io.etcdaws.membership.rules.decision.Decision.CompleteLifecycle;
+import io.etcdaws.membership.rules.decision.Decision.Converged;
+import io.etcdaws.membership.rules.decision.Decision.HoldLifecycle;
+import io.etcdaws.membership.rules.decision.Decision.KeepPeersFile;
+import io.etcdaws.membership.rules.decision.Decision.Refuse;
+import io.etcdaws.membership.rules.decision.Decision.SetAside;
+import io.etcdaws.membership.rules.decision.Decision.StopEtcd;
+import io.etcdaws.membership.rules.decision.Decision.TransferLeadership;
 import io.etcdaws.membership.rules.decision.Decision.Until;
 import io.etcdaws.membership.rules.decision.Decision.Wait;
+import io.etcdaws.membership.rules.decision.Decision.WaitForOtherNode;
+import io.etcdaws.membership.rules.decision.Decision.WritePeersFile;
+import io.etcdaws.membership.rules.decision.Decision.WriteTag;
 import io.etcdaws.membership.rules.decision.DecisionReason;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.ObservationText;
@@ -77,34 +88,54 @@ final class RoundLogger {
 
     /** Logs a decision, if it is new or was not logged for a while. {@code left} is the time until the run times out, and is empty in periodic mode. */
     void logDecision(Decision decided, MonotonicTime now, Optional<Duration> left) {
+        switch (decided) {
+            case Wait wait -> logWait(wait, now, left);
+            case Converged(var _, var reason) -> {
+                if (decision.isNew(decided.summary())) {
+                    log.info("{}: {} (rule {})", decided.summary(), reason.why(), reason.rule());
+                }
+            }
+            // A refusal fails the round, and that failure is logged with its reason.
+            case Refuse _ -> {}
+            case ChangeMembership _ -> logAction(decided, decided.reason().evidence(), now);
+            case WritePeersFile _,
+                    KeepPeersFile _,
+                    SetAside _,
+                    StopEtcd _,
+                    TransferLeadership _,
+                    WriteTag _,
+                    CompleteLifecycle _,
+                    HoldLifecycle _,
+                    WaitForOtherNode _,
+                    CompareFirst _ -> logAction(decided, List.of(), now);
+        }
+    }
+
+    private void logWait(Wait wait, MonotonicTime now, Optional<Duration> left) {
+        DecisionReason reason = wait.reason();
+        String event = COUNTDOWN.matcher(wait.waitingFor()).replaceAll("");
+        if (decision.isDue("wait: " + reason.rule() + reason.why(), event, now)) {
+            Level level = wait.until() == Until.SAFE ? Level.WARN : Level.INFO;
+            log.atLevel(level)
+                    .log(
+                            "waiting {}for {}: {} (rule {}){}",
+                            left.map(time -> "up to " + ObservationText.duration(time) + " ")
+                                    .orElse(""),
+                            wait.waitingFor(),
+                            reason.why(),
+                            reason.rule(),
+                            wait.fix().isEmpty()
+                                    ? ""
+                                    : (level == Level.WARN ? ". To fix: " : ". If this lasts: ") + wait.fix());
+        }
+    }
+
+    private void logAction(Decision decided, List<String> evidence, MonotonicTime now) {
         DecisionReason reason = decided.reason();
-        if (decided instanceof Wait wait) {
-            String event = COUNTDOWN.matcher(wait.waitingFor()).replaceAll("");
-            if (decision.isDue("wait: " + reason.rule() + reason.why(), event, now)) {
-                Level level = wait.until() == Until.SAFE ? Level.WARN : Level.INFO;
-                log.atLevel(level)
-                        .log(
-                                "waiting {}for {}: {} (rule {}){}",
-                                left.map(time -> "up to " + ObservationText.duration(time) + " ")
-                                        .orElse(""),
-                                wait.waitingFor(),
-                                reason.why(),
-                                reason.rule(),
-                                wait.fix().isEmpty()
-                                        ? ""
-                                        : (level == Level.WARN ? ". To fix: " : ". If this lasts: ") + wait.fix());
-            }
-        } else if (decided.progress() == Progress.NOTHING_TO_DO) {
-            if (decision.isNew(decided.summary())) {
-                log.info("{}: {} (rule {})", decided.summary(), reason.why(), reason.rule());
-            }
-        } else if (decided.progress() != Progress.REFUSES && decision.isDue(decided.summary() + reason.why(), now)) {
-            // A refusal is not logged here, because it fails the round, and that failure is logged with its reason.
+        if (decision.isDue(decided.summary() + reason.why(), now)) {
             String fix = decided.fix().isEmpty() ? "" : ". If this lasts: " + decided.fix();
             log.info("decided to {}: {} (rule {}){}", decided.summary(), reason.why(), reason.rule(), fix);
-            if (decided instanceof ChangeMembership) {
-                reason.evidence().forEach(line -> log.info("evidence: {}", line));
-            }
+            evidence.forEach(line -> log.info("evidence: {}", line));
         }
     }
 

@@ -22,10 +22,13 @@ record TerminationNoticeTracker(Optional<TerminationNotice> notice, MonotonicTim
      * was done for the old one.
      */
     TerminationNoticeTracker after(TerminationNoticeWatcher.Event event, MonotonicTime now) {
-        if (event instanceof TerminationNoticeWatcher.NoticesUnknown unknown) {
-            log.warn("cannot read termination notices: {}", unknown.message());
-        }
-        Optional<TerminationNotice> heard = event instanceof TerminationNoticeWatcher.Noticed it ? it.notice() : notice;
+        Optional<TerminationNotice> heard = switch (event) {
+            case TerminationNoticeWatcher.Noticed(var current) -> current;
+            case TerminationNoticeWatcher.NoticesUnknown(var why) -> {
+                log.warn("cannot read termination notices: {}", why);
+                yield notice;
+            }
+        };
         if (heard.equals(notice)) {
             return this;
         }

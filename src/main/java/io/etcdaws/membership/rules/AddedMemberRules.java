@@ -11,7 +11,11 @@ import io.etcdaws.model.Observation;
 import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.OwnMemberFinder;
 import io.etcdaws.model.PeerState;
+import io.etcdaws.model.PeerState.Forming;
+import io.etcdaws.model.PeerState.HoldsData;
 import io.etcdaws.model.PeerState.NotServing;
+import io.etcdaws.model.PeerState.Rejected;
+import io.etcdaws.model.PeerState.Serving;
 import io.etcdaws.model.PeerState.Silent;
 import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.Member;
@@ -113,10 +117,11 @@ record AddedMemberRules(Member own, ClusterView view, Observation observation) {
     }
 
     private boolean mayAnswer(HostAddress host) {
-        PeerState state = stateAt(host);
-        return state instanceof Silent
-                ? state.runsUnreadably() || state.equals(Silent.NOT_ASKED)
-                : !(state instanceof NotServing);
+        return switch (stateAt(host)) {
+            case NotServing _ -> false;
+            case Silent silent -> silent.runsUnreadably() || silent.equals(Silent.NOT_ASKED);
+            case Serving _, Forming _, HoldsData _, Rejected _ -> true;
+        };
     }
 
     private PeerState stateAt(HostAddress host) {

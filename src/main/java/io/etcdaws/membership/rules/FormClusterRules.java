@@ -20,8 +20,11 @@ import io.etcdaws.model.Observation;
 import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.OwnMemberFinder;
 import io.etcdaws.model.PeerState;
+import io.etcdaws.model.PeerState.Forming;
+import io.etcdaws.model.PeerState.HoldsData;
 import io.etcdaws.model.PeerState.NotServing;
 import io.etcdaws.model.PeerState.Rejected;
+import io.etcdaws.model.PeerState.Serving;
 import io.etcdaws.model.PeerState.Silent;
 import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.StoppedEtcdExamination;
@@ -328,9 +331,13 @@ public record FormClusterRules(Observation observation, DecisionPolicy policy) {
                     .map(address -> observation.peers().getOrDefault(address, Silent.NOT_ASKED))
                     .or(() -> observation.etcdOn(instance))
                     .orElseGet(NotServing::new);
-            // An etcd that has never had a quorum has no data.
-            boolean waitsForGivenUp = state instanceof PeerState.Forming forming && tags().isGivenUp(forming);
-            if (!(state instanceof NotServing) && !waitsForGivenUp) {
+            boolean mayHaveData = switch (state) {
+                case NotServing _ -> false;
+                // An etcd that has never had a quorum has no data.
+                case Forming forming -> !tags().isGivenUp(forming);
+                case Serving _, HoldsData _, Silent _, Rejected _ -> true;
+            };
+            if (mayHaveData) {
                 unanswering.add(instance);
                 (state instanceof Rejected ? rejecting : unclear)
                         .add(ObservationText.instance(instance) + " " + state.describe());

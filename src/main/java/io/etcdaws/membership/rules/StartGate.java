@@ -4,13 +4,33 @@ import io.etcdaws.membership.rules.data.SetAsideDataRules;
 import io.etcdaws.membership.rules.data.ShortWalRules;
 import io.etcdaws.membership.rules.data.UnknownTagFormatRules;
 import io.etcdaws.membership.rules.decision.Decision;
+import io.etcdaws.membership.rules.decision.Decision.AboutPeersFile;
+import io.etcdaws.membership.rules.decision.Decision.ChangeMembership;
+import io.etcdaws.membership.rules.decision.Decision.CompareFirst;
+import io.etcdaws.membership.rules.decision.Decision.CompleteLifecycle;
+import io.etcdaws.membership.rules.decision.Decision.Converged;
+import io.etcdaws.membership.rules.decision.Decision.HoldLifecycle;
+import io.etcdaws.membership.rules.decision.Decision.KeepPeersFile;
+import io.etcdaws.membership.rules.decision.Decision.Refuse;
+import io.etcdaws.membership.rules.decision.Decision.SetAside;
+import io.etcdaws.membership.rules.decision.Decision.StopEtcd;
+import io.etcdaws.membership.rules.decision.Decision.TransferLeadership;
+import io.etcdaws.membership.rules.decision.Decision.Wait;
+import io.etcdaws.membership.rules.decision.Decision.WaitForOtherNode;
+import io.etcdaws.membership.rules.decision.Decision.WritePeersFile;
+import io.etcdaws.membership.rules.decision.Decision.WriteTag;
 import io.etcdaws.membership.rules.settings.HarmfulStartRules;
 import io.etcdaws.membership.rules.start.StartFacts;
 import io.etcdaws.membership.rules.start.StartVerdict;
+import io.etcdaws.membership.rules.start.StartVerdict.Allows;
+import io.etcdaws.membership.rules.start.StartVerdict.Forbids;
 import io.etcdaws.membership.rules.start.StartVerdict.Need;
 import io.etcdaws.membership.rules.start.StartVerdict.Needs;
 import io.etcdaws.model.DecisionPolicy;
-import io.etcdaws.model.MembershipChange;
+import io.etcdaws.model.MembershipChange.Add;
+import io.etcdaws.model.MembershipChange.Promote;
+import io.etcdaws.model.MembershipChange.Remove;
+import io.etcdaws.model.MembershipChange.Update;
 import io.etcdaws.model.Observation;
 import java.util.Comparator;
 import java.util.List;
@@ -91,11 +111,12 @@ public record StartGate(StartFacts facts, DecisionPolicy policy) {
     }
 
     /** Decides about a start with the data on this node. Returns empty if that takes a whole round. */
-    public Optional<Decision> decide() {
-        StartVerdict verdict = judge();
-        return verdict.equals(StartVerdict.allows()) && facts.data().holdsData()
-                ? StartWithOwnDataRules.decide(facts, policy)
-                : verdict.objection();
+    public Optional<AboutPeersFile> decide() {
+        return switch (judge()) {
+            case Allows() -> facts.data().holdsData() ? StartWithOwnDataRules.decide(facts, policy) : Optional.empty();
+            case Forbids(AboutPeersFile refusal) -> Optional.of(refusal);
+            case Forbids _, Needs _ -> Optional.empty();
+        };
     }
 
     Optional<Decision> objectionOf(Guard guard) {
@@ -109,9 +130,22 @@ public record StartGate(StartFacts facts, DecisionPolicy policy) {
 
     /** Returns the decision of a round, or a guard's objection if that decision would add this node or let its etcd start. */
     Decision pass(Decision decision) {
-        boolean adds = decision instanceof Decision.ChangeMembership it && it.change() instanceof MembershipChange.Add;
-        boolean starts = decision instanceof Decision.KeepPeersFile || decision instanceof Decision.WritePeersFile;
-        if (policy.role() == DecisionPolicy.Role.PROXY || !(adds || starts)) {
+        return switch (decision) {
+            case WritePeersFile _, KeepPeersFile _ -> unlessForbidden(decision, false);
+            case ChangeMembership due ->
+                switch (due.change()) {
+                    case Add _ -> unlessForbidden(decision, true);
+                    case Remove _, Promote _, Update _ -> decision;
+                };
+            // This node's etcd already serves.
+            case Converged _ -> decision;
+            case Refuse _, SetAside _, StopEtcd _, TransferLeadership _, WriteTag _, CompleteLifecycle _ -> decision;
+            case Wait _, WaitForOtherNode _, HoldLifecycle _, CompareFirst _ -> decision;
+        };
+    }
+
+    private Decision unlessForbidden(Decision decision, boolean adds) {
+        if (policy.role() == DecisionPolicy.Role.PROXY) {
             return decision;
         }
         return Stream.of(Guard.values())

@@ -3,6 +3,7 @@ package io.etcdaws.membership.rules;
 import io.etcdaws.membership.rules.advice.IpFamilyMismatch;
 import io.etcdaws.membership.rules.data.SetAsideDataRules;
 import io.etcdaws.membership.rules.decision.Decision;
+import io.etcdaws.membership.rules.decision.Decision.AboutPeersFile;
 import io.etcdaws.membership.rules.decision.Decision.KeepPeersFile;
 import io.etcdaws.membership.rules.decision.Decision.Refuse;
 import io.etcdaws.membership.rules.decision.Decision.StopEtcd;
@@ -25,6 +26,12 @@ import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.ObservedCluster;
 import io.etcdaws.model.OwnMemberFinder;
 import io.etcdaws.model.PeerState;
+import io.etcdaws.model.PeerState.Forming;
+import io.etcdaws.model.PeerState.HoldsData;
+import io.etcdaws.model.PeerState.NotServing;
+import io.etcdaws.model.PeerState.Rejected;
+import io.etcdaws.model.PeerState.Serving;
+import io.etcdaws.model.PeerState.Silent;
 import io.etcdaws.model.PeersFileState;
 import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.advice.Fix;
@@ -53,7 +60,7 @@ public final class StartWithOwnDataRules {
     private StartWithOwnDataRules() {}
 
     /** Starts etcd before any peer was asked. Returns empty if too little is known about this node to write its peers file. */
-    static Optional<Decision> decide(StartFacts facts, DecisionPolicy policy) {
+    static Optional<AboutPeersFile> decide(StartFacts facts, DecisionPolicy policy) {
         String flag = SetAsideDataRules.isGivenUp(facts.data(), policy)
                 ? ". --force-empty-cluster has no effect here. " + SetAsideDataRules.TO_GIVE_UP
                 : "";
@@ -200,7 +207,7 @@ public final class StartWithOwnDataRules {
     /** Returns the other address at which the member of this data serves, if any. */
     static Optional<HostAddress> servesElsewhere(Observation observation) {
         Optional<DataDirectory.Identity> identity = observation.dataDirectory().identity();
-        if (identity.isEmpty() || !(observation.ownEtcd() instanceof PeerState.NotServing)) {
+        if (identity.isEmpty() || !(observation.ownEtcd() instanceof NotServing)) {
             return Optional.empty();
         }
         return identity.flatMap(own -> ClusterFinder.whereItServes(own.member(), own.cluster(), observation.peers()));
@@ -211,16 +218,18 @@ public final class StartWithOwnDataRules {
      * next start is refused.
      */
     private static Optional<Decision> stopDuplicateMember(Observation observation, DecisionPolicy policy) {
-        PeerState here = observation.ownEtcd();
-        boolean withoutQuorum = ClusterFinder.waitsFor(here).isPresent()
-                || (here instanceof PeerState.Serving serving && !serving.healthy());
+        boolean withoutQuorum = switch (observation.ownEtcd()) {
+            case Serving serving -> !serving.healthy();
+            case Forming _, HoldsData _ -> true;
+            case NotServing _, Silent _, Rejected _ -> false;
+        };
         DataDirectory.Identity own = observation.dataDirectory().identity().orElse(null);
         if (own == null || !withoutQuorum || policy.periodic().isEmpty() || DuplicateEtcdIds.isSelfSplit(observation)) {
             return Optional.empty();
         }
         return observation
                 .otherInstances()
-                .filter(other -> observation.etcdOn(other).orElse(null) instanceof PeerState.Serving there
+                .filter(other -> observation.etcdOn(other).orElse(null) instanceof Serving there
                         && there.healthy()
                         && ClusterFinder.isMember(there, own.member(), own.cluster()))
                 .findFirst()

@@ -129,11 +129,12 @@ public record ProblemText(List<Part> parts) {
         Part first = parts.isEmpty() ? new Plain("") : parts.getFirst();
         String text = change.apply(first.text());
         ProblemText rest = new ProblemText(parts.stream().skip(1).toList());
-        if (first instanceof Rerun it) {
-            return of(new Rerun(text, change.apply(it.inRecovery()))).plus(rest);
-        }
-        return of(first instanceof AddOption ? new AddOption(text) : new Plain(text))
-                .plus(rest);
+        Part changed = switch (first) {
+            case Rerun(var _, var inRecovery) -> new Rerun(text, change.apply(inRecovery));
+            case AddOption _ -> new AddOption(text);
+            case Plain _, Unchanged _ -> new Plain(text);
+        };
+        return of(changed).plus(rest);
     }
 
     private ProblemText map(UnaryOperator<Part> change) {

@@ -153,7 +153,8 @@ class UnknownIsNotNoTest {
                                     Map.of(),
                                     Optional.empty()),
                             policy)
-                    .decide();
+                    .decide()
+                    .map(Decision.class::cast);
             return before.apply(Stage.TAG)
                     .or(() -> hasGroup && unknown != Unknown.PEERS
                             ? Optional.of(Decider.decide(seen, policy))

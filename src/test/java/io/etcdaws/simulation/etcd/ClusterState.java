@@ -84,32 +84,21 @@ public record ClusterState(
 
     /** The state after a membership change. A change that no longer applies has no effect. */
     public ClusterState changed(MembershipChange change, Function<PeerUrl, MemberId> newId) {
-        return change.accept(new MembershipChange.Visitor<ClusterState>() {
-            @Override
-            public ClusterState on(Add add) {
-                MemberId id = newId.apply(add.peerUrl());
-                Member added = new Member(id, "", List.of(add.peerUrl()), List.of(), add.learner());
-                return removed.contains(id) || findAt(add.peerUrl()).isPresent() ? ClusterState.this : with(added);
+        return switch (change) {
+            case Add(var url, var learner) -> {
+                MemberId id = newId.apply(url);
+                Member added = new Member(id, "", List.of(url), List.of(), learner);
+                yield removed.contains(id) || findAt(url).isPresent() ? this : with(added);
             }
-
-            @Override
-            public ClusterState on(Remove remove) {
+            case Remove(var member, var _) -> {
                 Set<MemberId> gone = new HashSet<>(removed);
-                find(remove.member().id()).ifPresent(member -> gone.add(member.id()));
-                return withMembers(others(remove.member().id()), gone);
+                find(member.id()).ifPresent(listed -> gone.add(listed.id()));
+                yield withMembers(others(member.id()), gone);
             }
-
-            @Override
-            public ClusterState on(Promote promote) {
-                return asVoter(promote.member().id(), Member::peerUrls);
-            }
-
-            @Override
-            public ClusterState on(Update update) {
-                // An update also promotes a learner. This is an etcd bug, up to 3.5.30.
-                return asVoter(update.member().id(), old -> List.of(update.peerUrl()));
-            }
-        });
+            case Promote(var member) -> asVoter(member.id(), Member::peerUrls);
+            // An update also promotes a learner. This is an etcd bug, up to 3.5.30.
+            case Update(var member, var url) -> asVoter(member.id(), _ -> List.of(url));
+        };
     }
 
     private ClusterState asVoter(MemberId id, Function<Member, List<PeerUrl>> urls) {

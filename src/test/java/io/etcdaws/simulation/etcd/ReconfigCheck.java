@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Models {@code strict-reconfig-check}: a member checks a membership change against its own view before proposing it.
  */
-final class ReconfigCheck implements MembershipChange.Visitor<Optional<EtcdException>> {
+final class ReconfigCheck {
     private static final String TOO_FEW_STARTED = "re-configuration failed due to not enough started members";
 
     private final EtcdModel etcd;
@@ -36,16 +36,22 @@ final class ReconfigCheck implements MembershipChange.Visitor<Optional<EtcdExcep
     Optional<EtcdException> refusal(MembershipChange change) {
         boolean unknown =
                 change.changedMember().filter(id -> state.find(id).isEmpty()).isPresent();
-        return unknown ? refuse(Kind.NOT_FOUND, "member not found") : change.accept(this);
+        if (unknown) {
+            return refuse(Kind.NOT_FOUND, "member not found");
+        }
+        return switch (change) {
+            case Add add -> check(add);
+            case Remove remove -> check(remove);
+            case Promote promote -> check(promote);
+            case Update update -> check(update);
+        };
     }
 
-    @Override
-    public Optional<EtcdException> on(Update update) {
+    private Optional<EtcdException> check(Update update) {
         return duplicate(update.peerUrl(), state.find(update.member().id()).orElseThrow());
     }
 
-    @Override
-    public Optional<EtcdException> on(Add add) {
+    private Optional<EtcdException> check(Add add) {
         long started = started(voters);
         boolean restoring = voters.size() == 1 && started == 1;
         if (!add.learner() && !restoring && started < ClusterView.quorumOf(voters.size() + 1)) {
@@ -64,8 +70,7 @@ final class ReconfigCheck implements MembershipChange.Visitor<Optional<EtcdExcep
                         : Optional.empty());
     }
 
-    @Override
-    public Optional<EtcdException> on(Remove remove) {
+    private Optional<EtcdException> check(Remove remove) {
         Member member = state.find(remove.member().id()).orElseThrow();
         if (member.learner()) {
             return Optional.empty();
@@ -82,8 +87,7 @@ final class ReconfigCheck implements MembershipChange.Visitor<Optional<EtcdExcep
         return notNowIf(etcd.connectedVoters(self) - 1 < 1 + (voters.size() - 1) / 2, "unhealthy cluster");
     }
 
-    @Override
-    public Optional<EtcdException> on(Promote promote) {
+    private Optional<EtcdException> check(Promote promote) {
         Member member = state.find(promote.member().id()).orElseThrow();
         if (member.voter()) {
             return refuse(Kind.NOT_A_LEARNER, "can only promote a learner member");

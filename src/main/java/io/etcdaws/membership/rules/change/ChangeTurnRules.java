@@ -1,9 +1,17 @@
 package io.etcdaws.membership.rules.change;
 
 import io.etcdaws.membership.rules.decision.Decision;
+import io.etcdaws.membership.rules.decision.Decision.AboutPeersFile;
 import io.etcdaws.membership.rules.decision.Decision.ChangeMembership;
+import io.etcdaws.membership.rules.decision.Decision.CompareFirst;
+import io.etcdaws.membership.rules.decision.Decision.CompleteLifecycle;
+import io.etcdaws.membership.rules.decision.Decision.HoldLifecycle;
+import io.etcdaws.membership.rules.decision.Decision.SetAside;
+import io.etcdaws.membership.rules.decision.Decision.StopEtcd;
+import io.etcdaws.membership.rules.decision.Decision.TransferLeadership;
 import io.etcdaws.membership.rules.decision.Decision.Wait;
 import io.etcdaws.membership.rules.decision.Decision.WaitForOtherNode;
+import io.etcdaws.membership.rules.decision.Decision.WriteTag;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.DecisionPolicy.Periodic;
 import io.etcdaws.model.MembershipChange;
@@ -41,21 +49,33 @@ public record ChangeTurnRules(Member own, ClusterView view, Observation observat
 
     /** Notes since when a change of another node, or only the tag, has been due. The comparison before a vote does not cost this node its turn. */
     public static PeriodicWaits after(PeriodicWaits waits, Decision decision, MonotonicTime now) {
-        Decision due = decision instanceof Decision.CompareFirst compare ? compare.vote() : decision;
-        Optional<Overdue> overdue = Optional.empty();
-        if (due instanceof ChangeMembership own && own.change().givesVote()) {
-            overdue = waits.overdue().filter(it -> it.change().equals(own.change()));
-        } else if (due instanceof WaitForOtherNode left) {
-            overdue = waits.overdue()
-                    .filter(it -> it.change().equals(left.change()))
-                    .or(() -> Optional.of(new Overdue(left.change(), now)));
-        }
         Optional<MonotonicTime> untaggedSince = switch (decision.reason().rule()) {
             case NO_CHANGE_NEEDED -> waits.untaggedSince().or(() -> Optional.of(now));
             case TAG_GROUP -> waits.untaggedSince();
             default -> Optional.empty();
         };
-        return new PeriodicWaits(waits.confirmed(), waits.lost(), overdue, untaggedSince);
+        return new PeriodicWaits(waits.confirmed(), waits.lost(), overdueAfter(waits, decision, now), untaggedSince);
+    }
+
+    private static Optional<Overdue> overdueAfter(PeriodicWaits waits, Decision decision, MonotonicTime now) {
+        return switch (decision) {
+            case CompareFirst(var vote, var _) -> overdueAfter(waits, vote, now);
+            case ChangeMembership own ->
+                waits.overdue()
+                        .filter(it -> own.change().givesVote() && it.change().equals(own.change()));
+            case WaitForOtherNode(var change, var _, var _) ->
+                waits.overdue()
+                        .filter(it -> it.change().equals(change))
+                        .or(() -> Optional.of(new Overdue(change, now)));
+            case AboutPeersFile _,
+                    TransferLeadership _,
+                    SetAside _,
+                    StopEtcd _,
+                    WriteTag _,
+                    CompleteLifecycle _,
+                    HoldLifecycle _,
+                    Wait _ -> Optional.empty();
+        };
     }
 
     public boolean leads() {

@@ -1,10 +1,28 @@
 package io.etcdaws.membership.rules.change;
 
 import io.etcdaws.membership.rules.decision.Decision;
+import io.etcdaws.membership.rules.decision.Decision.ChangeMembership;
+import io.etcdaws.membership.rules.decision.Decision.CompareFirst;
+import io.etcdaws.membership.rules.decision.Decision.CompleteLifecycle;
+import io.etcdaws.membership.rules.decision.Decision.Converged;
+import io.etcdaws.membership.rules.decision.Decision.HoldLifecycle;
+import io.etcdaws.membership.rules.decision.Decision.KeepPeersFile;
+import io.etcdaws.membership.rules.decision.Decision.Refuse;
+import io.etcdaws.membership.rules.decision.Decision.SetAside;
+import io.etcdaws.membership.rules.decision.Decision.StopEtcd;
+import io.etcdaws.membership.rules.decision.Decision.TransferLeadership;
+import io.etcdaws.membership.rules.decision.Decision.Wait;
+import io.etcdaws.membership.rules.decision.Decision.WaitForOtherNode;
+import io.etcdaws.membership.rules.decision.Decision.WritePeersFile;
+import io.etcdaws.membership.rules.decision.Decision.WriteTag;
 import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.FoundClusters;
 import io.etcdaws.model.MembershipChange;
+import io.etcdaws.model.MembershipChange.Add;
+import io.etcdaws.model.MembershipChange.Promote;
+import io.etcdaws.model.MembershipChange.Remove;
+import io.etcdaws.model.MembershipChange.Update;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.tag.OperatorPause;
@@ -51,26 +69,27 @@ public final class PauseRules {
     }
 
     private Optional<Decision> holdBack(Decision decision) {
-        if (decision instanceof Decision.ChangeMembership own) {
-            return holdBack(own.change(), own.basis(), decision);
-        }
-        if (decision instanceof Decision.WaitForOtherNode other) {
-            return found.view().flatMap(view -> holdBack(other.change(), view, decision));
-        }
-        Optional<OperatorPause> pause = observation.pause();
-        return decision instanceof Decision.TransferLeadership
-                ? pause.map(it -> await(it, decision.summary(), decision))
-                : Optional.empty();
+        return switch (decision) {
+            case ChangeMembership(var change, var basis, var _) -> holdBack(change, basis, decision);
+            case WaitForOtherNode other -> found.view().flatMap(view -> holdBack(other.change(), view, decision));
+            case TransferLeadership _ -> observation.pause().map(pause -> await(pause, decision.summary(), decision));
+            // These neither remove a member nor move the leadership.
+            case WritePeersFile _, KeepPeersFile _, Converged _, Refuse _ -> Optional.empty();
+            case SetAside _, StopEtcd _, WriteTag _, CompleteLifecycle _ -> Optional.empty();
+            case Wait _, HoldLifecycle _, CompareFirst _ -> Optional.empty();
+        };
     }
 
     private Optional<Decision> holdBack(MembershipChange change, ClusterView view, Decision decision) {
-        return change instanceof MembershipChange.Remove remove
-                ? protecting(remove.member(), view, observation).map(pause -> await(pause, change.toString(), decision))
-                : Optional.empty();
+        return switch (change) {
+            case Remove(var member, var _) ->
+                protecting(member, view, observation).map(pause -> await(pause, change.toString(), decision));
+            case Add _, Promote _, Update _ -> Optional.empty();
+        };
     }
 
     private static Decision await(OperatorPause pause, String action, Decision held) {
-        return Decision.Wait.untilSafe(
+        return Wait.untilSafe(
                 "the end of the pause, to " + action,
                 OperatorPause.TO_END,
                 Rule.PAUSE.because(pause.describe(), held.reason().why()));

@@ -7,6 +7,9 @@ import io.etcdaws.model.MembershipChange.Promote;
 import io.etcdaws.model.MembershipChange.Remove;
 import io.etcdaws.model.MembershipChange.Update;
 import io.etcdaws.model.PeerState;
+import io.etcdaws.model.PeerState.Forming;
+import io.etcdaws.model.PeerState.HoldsData;
+import io.etcdaws.model.PeerState.NotServing;
 import io.etcdaws.model.PeerState.Rejected;
 import io.etcdaws.model.PeerState.Serving;
 import io.etcdaws.model.PeerState.Silent;
@@ -65,13 +68,20 @@ public record QuorumCheck(MembershipChange change, ClusterView basis) {
     /** The smallest clusters have no margin to give. Their rules accept that for a second voter, and for a new URL that is certain. */
     private boolean keepsQuorum(Predicate<Member> healthy) {
         int voters = basis.voters().size();
-        boolean accepted = (change instanceof Add && voters == 1) || (change instanceof Update && voters <= 2);
+        boolean accepted = switch (change) {
+            case Add _ -> voters == 1;
+            case Update _ -> voters <= 2;
+            case Remove _, Promote _ -> false;
+        };
         return basis.marginAfter(change, healthy) >= 0
                 || (accepted && basis.voters().stream().allMatch(healthy));
     }
 
     private boolean isRemovedOrMoved(Member member) {
-        return !(change instanceof Promote) && change.changedMember().equals(Optional.of(member.id()));
+        return switch (change) {
+            case Remove _, Update _ -> change.changedMember().equals(Optional.of(member.id()));
+            case Add _, Promote _ -> false;
+        };
     }
 
     private static String details(List<PeerState> states) {
@@ -80,9 +90,10 @@ public record QuorumCheck(MembershipChange change, ClusterView basis) {
     }
 
     private static Stream<String> detail(PeerState state) {
-        if (state instanceof Silent silent) {
-            return Stream.of(silent.detail());
-        }
-        return state instanceof Rejected rejected ? Stream.of(rejected.detail()) : Stream.empty();
+        return switch (state) {
+            case Silent silent -> Stream.of(silent.detail());
+            case Rejected rejected -> Stream.of(rejected.detail());
+            case Serving _, Forming _, HoldsData _, NotServing _ -> Stream.empty();
+        };
     }
 }

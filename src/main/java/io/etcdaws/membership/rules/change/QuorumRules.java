@@ -6,6 +6,7 @@ import io.etcdaws.model.MembershipChange;
 import io.etcdaws.model.MembershipChange.Add;
 import io.etcdaws.model.MembershipChange.Promote;
 import io.etcdaws.model.MembershipChange.Remove;
+import io.etcdaws.model.MembershipChange.Update;
 import io.etcdaws.model.etcd.Member;
 import java.util.Optional;
 import java.util.function.Function;
@@ -44,11 +45,13 @@ public final class QuorumRules {
      * leaves only healthy voters. Only healthy learners are promoted, and if all voters leave at once, the rule {@code leave-cluster} keeps one.
      */
     public static boolean needsNoLock(MembershipChange change, ClusterView view) {
-        if (change instanceof Remove remove) {
-            return !view.serves(remove.member())
-                    || view.votersExcept(remove.member()).stream().allMatch(view::isReachable);
-        }
-        return change instanceof Promote || (change instanceof Add add && add.learner());
+        return switch (change) {
+            case Remove(var member, var _) ->
+                !view.serves(member) || view.votersExcept(member).stream().allMatch(view::isReachable);
+            case Add(var _, var learner) -> learner;
+            case Promote _ -> true;
+            case Update _ -> false;
+        };
     }
 
     public static boolean isCountedOn(Member member, ClusterView view, MemberRecord record) {

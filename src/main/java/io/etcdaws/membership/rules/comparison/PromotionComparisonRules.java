@@ -1,6 +1,14 @@
 package io.etcdaws.membership.rules.comparison;
 
 import io.etcdaws.membership.rules.decision.Decision;
+import io.etcdaws.membership.rules.decision.Decision.AboutPeersFile;
+import io.etcdaws.membership.rules.decision.Decision.ChangeMembership;
+import io.etcdaws.membership.rules.decision.Decision.CompleteLifecycle;
+import io.etcdaws.membership.rules.decision.Decision.SetAside;
+import io.etcdaws.membership.rules.decision.Decision.StopEtcd;
+import io.etcdaws.membership.rules.decision.Decision.TransferLeadership;
+import io.etcdaws.membership.rules.decision.Decision.Waiting;
+import io.etcdaws.membership.rules.decision.Decision.WriteTag;
 import io.etcdaws.membership.rules.lifecycle.TerminateHookHeartbeatRules;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.DataDirectory.Identity;
@@ -35,9 +43,19 @@ public final class PromotionComparisonRules {
 
     /** Replaces a decision that changes the voters, if the members must be compared first. {@code hasHashes} is false if only etcd's v2 API may be used. */
     public static Decision compareFirst(Decision decision, Observation seen, boolean hasHashes) {
-        if (!(decision instanceof Decision.ChangeMembership vote) || !needsComparison(vote, seen)) {
-            return decision;
-        }
+        return switch (decision) {
+            case ChangeMembership vote -> needsComparison(vote, seen) ? compareBefore(vote, hasHashes) : vote;
+            case AboutPeersFile _,
+                    Waiting _,
+                    TransferLeadership _,
+                    SetAside _,
+                    StopEtcd _,
+                    WriteTag _,
+                    CompleteLifecycle _ -> decision;
+        };
+    }
+
+    private static Decision compareBefore(ChangeMembership vote, boolean hasHashes) {
         if (lacksWitnesses(vote.basis())) {
             return new Decision.CompareFirst(vote, false);
         }
@@ -48,7 +66,7 @@ public final class PromotionComparisonRules {
      * Returns whether a change gives a vote, or gives up one that could stay, and no recent comparison covers it. A single voter needs none: nobody
      * can dispute its data.
      */
-    private static boolean needsComparison(Decision.ChangeMembership decision, Observation seen) {
+    private static boolean needsComparison(ChangeMembership decision, Observation seen) {
         PromotionCheckResult last = seen.promotionCheck();
         ClusterView view = decision.basis();
         boolean leaves = decision.reason().rule().isLeaving()

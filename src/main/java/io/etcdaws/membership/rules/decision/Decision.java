@@ -11,7 +11,11 @@ import io.etcdaws.model.aws.LifecycleTransition;
 import io.etcdaws.model.etcd.InitialCluster;
 import io.etcdaws.model.etcd.Member;
 
-/** What this node does next, as plain data with its reason. {@code DecisionExecutor} carries it out, and {@code DecisionJson} shows it. */
+/**
+ * What this node does next, as plain data with its reason. {@code DecisionExecutor} carries it out, and {@code DecisionJson} shows it.
+ *
+ * <p>{@code StartGate}, {@code PauseRules} and the executor name each kind, so a new one does not compile until they have decided about it.
+ */
 public sealed interface Decision {
     /** Returns the rule that decided, and why. */
     DecisionReason reason();
@@ -42,6 +46,9 @@ public sealed interface Decision {
         NOTHING_TO_DO
     }
 
+    /** Puts the peers file in place, or refuses to. Only such a decision can be carried out without a whole round. */
+    sealed interface AboutPeersFile extends Decision {}
+
     /** A decision that changes nothing in this round. */
     sealed interface Waiting extends Decision {
         @Override
@@ -61,7 +68,7 @@ public sealed interface Decision {
     }
 
     /** Write the peers file. Then etcd can start. */
-    record WritePeersFile(InitialCluster content, DecisionReason reason) implements Decision {
+    record WritePeersFile(InitialCluster content, DecisionReason reason) implements AboutPeersFile {
         @Override
         public String summary() {
             return "write the peers file with "
@@ -70,7 +77,7 @@ public sealed interface Decision {
     }
 
     /** Leave the peers file as it is. etcd can start. */
-    record KeepPeersFile(DecisionReason reason) implements Decision {
+    record KeepPeersFile(DecisionReason reason) implements AboutPeersFile {
         @Override
         public String summary() {
             return "keep the peers file";
@@ -125,7 +132,7 @@ public sealed interface Decision {
     }
 
     /** Nothing needs to change. The peers file should have this content for the next start of etcd. */
-    record Converged(InitialCluster content, DecisionReason reason) implements Decision {
+    record Converged(InitialCluster content, DecisionReason reason) implements AboutPeersFile {
         @Override
         public String summary() {
             return "no change needed";
@@ -230,7 +237,7 @@ public sealed interface Decision {
     }
 
     /** To continue would risk data or quorum, and waiting does not help. */
-    record Refuse(Fix fix, DecisionReason reason) implements Decision {
+    record Refuse(Fix fix, DecisionReason reason) implements AboutPeersFile {
         /** Creates a refusal with a fix that has no command. */
         public Refuse(String fix, DecisionReason reason) {
             this(Fix.of(fix), reason);

@@ -7,8 +7,7 @@ import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.FoundClusters;
 import io.etcdaws.model.Observation;
-import io.etcdaws.model.PeerState.Rejected;
-import io.etcdaws.model.PeerState.Silent;
+import io.etcdaws.model.PeerState;
 import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
@@ -89,7 +88,7 @@ public final class LaunchHookHeartbeatRules {
         long unreadable = seen.otherInstances()
                 .filter(other -> other.state().mayBeRunning() && !holds(seen.group(), other.id()))
                 .flatMap(other -> seen.etcdOn(other).stream())
-                .filter(etcd -> etcd instanceof Silent || etcd instanceof Rejected)
+                .filter(PeerState::isUnknown)
                 .count();
         int voters = found.view().map(view -> view.voters().size()).orElse(1);
         return unreadable >= ClusterView.quorumOf(voters);

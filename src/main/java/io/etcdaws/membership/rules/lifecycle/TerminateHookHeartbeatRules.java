@@ -1,9 +1,17 @@
 package io.etcdaws.membership.rules.lifecycle;
 
 import io.etcdaws.membership.rules.decision.Decision;
+import io.etcdaws.membership.rules.decision.Decision.AboutPeersFile;
+import io.etcdaws.membership.rules.decision.Decision.ChangeMembership;
+import io.etcdaws.membership.rules.decision.Decision.CompareFirst;
 import io.etcdaws.membership.rules.decision.Decision.CompleteLifecycle;
 import io.etcdaws.membership.rules.decision.Decision.HoldLifecycle;
+import io.etcdaws.membership.rules.decision.Decision.SetAside;
+import io.etcdaws.membership.rules.decision.Decision.StopEtcd;
+import io.etcdaws.membership.rules.decision.Decision.TransferLeadership;
 import io.etcdaws.membership.rules.decision.Decision.Wait;
+import io.etcdaws.membership.rules.decision.Decision.WaitForOtherNode;
+import io.etcdaws.membership.rules.decision.Decision.WriteTag;
 import io.etcdaws.membership.rules.decision.DecisionReason;
 import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.model.LastSnapshotState;
@@ -53,12 +61,21 @@ public final class TerminateHookHeartbeatRules {
      */
     private static boolean releases(Decision decided, LifecycleHookState hooks) {
         Rule rule = decided.reason().rule();
-        return decided instanceof CompleteLifecycle complete
-                ? complete.transition() == LifecycleTransition.TERMINATING
-                : rule == Rule.ENTER_WARM_POOL
-                        || (rule == Rule.RESTORE_SNAPSHOT
-                                && !(decided instanceof HoldLifecycle)
-                                && !RootVolumeReplacementRules.isHeld(hooks));
+        return switch (decided) {
+            case CompleteLifecycle(var transition, var _) -> transition == LifecycleTransition.TERMINATING;
+            case HoldLifecycle _ -> rule == Rule.ENTER_WARM_POOL;
+            case AboutPeersFile _,
+                    ChangeMembership _,
+                    TransferLeadership _,
+                    SetAside _,
+                    StopEtcd _,
+                    WriteTag _,
+                    Wait _,
+                    WaitForOtherNode _,
+                    CompareFirst _ ->
+                rule == Rule.ENTER_WARM_POOL
+                        || (rule == Rule.RESTORE_SNAPSHOT && !RootVolumeReplacementRules.isHeld(hooks));
+        };
     }
 
     /**

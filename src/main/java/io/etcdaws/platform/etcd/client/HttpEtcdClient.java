@@ -196,7 +196,7 @@ public final class HttpEtcdClient implements MaintenanceClient {
 
     @Override
     public CompletionStage<List<Member>> change(EtcdEndpoint via, MembershipChange change) {
-        return call(via, change::accept);
+        return call(via, api -> api.change(change));
     }
 
     @Override

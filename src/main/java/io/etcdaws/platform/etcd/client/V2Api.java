@@ -2,6 +2,7 @@ package io.etcdaws.platform.etcd.client;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.etcdaws.model.MembershipChange;
 import io.etcdaws.model.MembershipChange.Add;
 import io.etcdaws.model.MembershipChange.Promote;
 import io.etcdaws.model.MembershipChange.Remove;
@@ -11,6 +12,7 @@ import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.DatabaseStatus;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
+import io.etcdaws.model.etcd.PeerUrl;
 import io.etcdaws.platform.etcd.EtcdClient;
 import io.etcdaws.platform.etcd.EtcdClient.Lock;
 import io.etcdaws.platform.etcd.EtcdClient.LockAttempt;
@@ -80,11 +82,18 @@ record V2Api(TimedRequestSequence requests, String baseUrl, Dialect dialect) imp
     }
 
     @Override
-    public CompletionStage<List<Member>> on(Add add) {
-        if (add.learner()) {
-            return VersionedEtcdApi.unsupported(NO_LEARNERS);
-        }
-        HttpRequest request = new EtcdJson().put(add.peerUrl()).asBodyOf(HttpRequest.POST(MEMBERS));
+    public CompletionStage<List<Member>> change(MembershipChange change) {
+        return switch (change) {
+            case Add(var url, var learner) -> learner ? VersionedEtcdApi.unsupported(NO_LEARNERS) : addVoter(url);
+            case Remove(var member, var _) ->
+                send(HttpRequest.DELETE(MEMBERS + "/" + member.id())).thenCompose(this::listAfter);
+            case Promote _ -> VersionedEtcdApi.unsupported(NO_LEARNERS);
+            case Update(var member, var url) -> update(member, url);
+        };
+    }
+
+    private CompletionStage<List<Member>> addVoter(PeerUrl url) {
+        HttpRequest request = new EtcdJson().put(url).asBodyOf(HttpRequest.POST(MEMBERS));
         return send(request).thenCompose(reply -> {
             if (reply.status() == INTERNAL_SERVER_ERROR) {
                 String why = EtcdErrorClassifier.of(reply).detail()
@@ -95,20 +104,9 @@ record V2Api(TimedRequestSequence requests, String baseUrl, Dialect dialect) imp
         });
     }
 
-    @Override
-    public CompletionStage<List<Member>> on(Remove remove) {
-        return send(HttpRequest.DELETE(MEMBERS + "/" + remove.member().id())).thenCompose(this::listAfter);
-    }
-
-    @Override
-    public CompletionStage<List<Member>> on(Promote promote) {
-        return VersionedEtcdApi.unsupported(NO_LEARNERS);
-    }
-
-    @Override
-    public CompletionStage<List<Member>> on(Update update) {
-        HttpRequest request = HttpRequest.PUT(MEMBERS + "/" + update.member().id());
-        return send(new EtcdJson().put(update.peerUrl()).asBodyOf(request)).thenCompose(this::listAfter);
+    private CompletionStage<List<Member>> update(Member member, PeerUrl url) {
+        HttpRequest request = HttpRequest.PUT(MEMBERS + "/" + member.id());
+        return send(new EtcdJson().put(url).asBodyOf(request)).thenCompose(this::listAfter);
     }
 
     private CompletionStage<List<Member>> listAfter(HttpReply reply) {

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
+import io.etcdaws.model.MembershipChange;
 import io.etcdaws.model.MembershipChange.Add;
 import io.etcdaws.model.MembershipChange.Promote;
 import io.etcdaws.model.MembershipChange.Remove;
@@ -107,27 +108,21 @@ record V3Api(TimedRequestSequence requests, String baseUrl, String grpcUrl, Dial
     }
 
     @Override
-    public CompletionStage<List<Member>> on(Add add) {
-        // Older versions ignore the field and would add a voter.
-        return add.learner() && !dialect.version().atLeast(3, 4)
-                ? VersionedEtcdApi.unsupported("learners require etcd 3.4 or later, and this is " + dialect.version())
-                : change("add", new EtcdJson().put(add.peerUrl()).put("isLearner", add.learner()));
-    }
-
-    @Override
-    public CompletionStage<List<Member>> on(Remove remove) {
-        return change("remove", new EtcdJson().put("ID", remove.member().id().toDecimal()));
-    }
-
-    @Override
-    public CompletionStage<List<Member>> on(Promote promote) {
-        return change("promote", new EtcdJson().put("ID", promote.member().id().toDecimal()));
-    }
-
-    @Override
-    public CompletionStage<List<Member>> on(Update update) {
-        String id = update.member().id().toDecimal();
-        return change("update", new EtcdJson().put(update.peerUrl()).put("ID", id));
+    public CompletionStage<List<Member>> change(MembershipChange change) {
+        return switch (change) {
+            // Older versions ignore the field and would add a voter.
+            case Add(var _, var learner)
+            when learner && !dialect.version().atLeast(3, 4) ->
+                VersionedEtcdApi.unsupported("learners require etcd 3.4 or later, and this is " + dialect.version());
+            case Add(var url, var learner) ->
+                change("add", new EtcdJson().put(url).put("isLearner", learner));
+            case Remove(var member, var _) ->
+                change("remove", new EtcdJson().put("ID", member.id().toDecimal()));
+            case Promote(var member) ->
+                change("promote", new EtcdJson().put("ID", member.id().toDecimal()));
+            case Update(var member, var url) ->
+                change("update", new EtcdJson().put(url).put("ID", member.id().toDecimal()));
+        };
     }
 
     private CompletionStage<List<Member>> change(String action, EtcdJson request) {

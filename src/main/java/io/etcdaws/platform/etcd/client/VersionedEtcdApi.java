@@ -16,7 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /** One of etcd's two APIs on one member. See {@code EtcdClient} for the calls. */
-interface VersionedEtcdApi extends MembershipChange.Visitor<CompletionStage<List<Member>>> {
+interface VersionedEtcdApi {
     /** The API and version of a member, and the path prefix of its v3 gateway. The prefix is empty in v2. */
     record Dialect(PeerState.Api api, String prefix, VersionReply version) {
         /** Whether a quorum can confirm a member list. */
@@ -30,6 +30,8 @@ interface VersionedEtcdApi extends MembershipChange.Visitor<CompletionStage<List
     CompletionStage<MemberStatus> status();
 
     CompletionStage<MemberList> members(boolean quorumRead);
+
+    CompletionStage<List<Member>> change(MembershipChange change);
 
     CompletionStage<Void> transferLeadership(MemberId target);
 

@@ -106,7 +106,7 @@ class UnknownTagFormatRulesTest {
         assertTrue(quoted.matches("\"a[?][?]bx{252}[.]{3}\""), quoted);
     }
 
-    private static Optional<Decision> withoutPeers(String data, String tag) {
+    private static Optional<Decision.AboutPeersFile> withoutPeers(String data, String tag) {
         Scene scene = Scene.of("a").nodes("a not-serving").data(data).tag(tag);
         return Gates.withoutPeers(scene.set("peers-file", "true")).decide();
     }
