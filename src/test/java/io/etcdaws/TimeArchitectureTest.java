@@ -40,7 +40,9 @@ class TimeArchitectureTest {
         assertEquals(
                 Set.of(
                         "Threads",
-                        "SystemMonotonicClock", // Many threads share it, so tests pass in another one.
+                        "ActorAssembly", // The wiring gives it to actors and jobs. Tests pass in another one.
+                        "PeriodicAssembly",
+                        "RunCommand",
                         "ChildProcess", // A real process takes real time.
                         "UserTime"), // It keeps one time for the whole process.
                 usersOf(".*[.]Threads.REAL"));

@@ -20,6 +20,7 @@ import io.etcdaws.platform.cli.ReadOnlyCommand;
 import io.etcdaws.platform.cli.Terminal;
 import io.etcdaws.platform.config.Settings;
 import io.etcdaws.platform.etcd.credentials.CredentialsException;
+import io.etcdaws.platform.os.Stopwatch;
 import io.etcdaws.platform.os.Threads;
 import io.etcdaws.proxy.HaproxyClient;
 import io.etcdaws.proxy.rules.ProxyDestination;
@@ -28,7 +29,6 @@ import java.io.PrintStream;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Supplier;
 
 /** Shows the cluster on one screen. */
 public final class StatusCommand implements ReadOnlyCommand {
@@ -118,11 +118,11 @@ public final class StatusCommand implements ReadOnlyCommand {
     private static CommandReport await(
             Duration limit, CommandSession session, boolean fromOutside, Optional<HaproxyClient> haproxy)
             throws CommandFailedException, CredentialsException {
-        Supplier<Duration> waited = Threads.stopwatch();
+        Stopwatch waited = Threads.stopwatch();
         Progress progress = session.progress("Waiting until the group is healthy");
         try {
             for (boolean isFirst = true; ; isFirst = false) {
-                boolean isLast = waited.get().compareTo(limit) >= 0;
+                boolean isLast = waited.hasReached(limit);
                 try {
                     Observation seen = observe(session, fromOutside);
                     if (isLast

@@ -5,10 +5,10 @@ import io.etcdaws.platform.etcd.EtcdClient.LockAttempt;
 import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.etcd.EtcdException.Kind;
 import io.etcdaws.platform.etcd.client.MaintenanceClient;
+import io.etcdaws.platform.os.Stopwatch;
 import io.etcdaws.platform.os.Threads;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.function.Supplier;
 
 /** An attempt to take the lock on membership changes, for work that blocks. Closing it releases the lock. */
 public final class MembershipLock implements AutoCloseable {
@@ -16,7 +16,7 @@ public final class MembershipLock implements AutoCloseable {
 
     private final MaintenanceClient client;
     private final EtcdEndpoint via;
-    private final Supplier<Duration> age = Threads.stopwatchWithSuspensions();
+    private final Stopwatch age = Threads.stopwatchWithSuspensions();
     private final Optional<LockAttempt> attempt;
 
     private MembershipLock(MaintenanceClient client, EtcdEndpoint via, String holder, boolean neededIfFull) {
@@ -56,7 +56,7 @@ public final class MembershipLock implements AutoCloseable {
 
     /** Whether less than half of its time is left. */
     public boolean mayExpireSoon() {
-        return age.get().multipliedBy(2).compareTo(TIME_TO_LIVE) > 0;
+        return age.hasExceeded(TIME_TO_LIVE.dividedBy(2));
     }
 
     @Override

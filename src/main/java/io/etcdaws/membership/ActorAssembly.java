@@ -36,7 +36,7 @@ import io.etcdaws.platform.etcd.client.HttpEtcdClient;
 import io.etcdaws.platform.etcd.credentials.Credentials;
 import io.etcdaws.platform.jobs.OpenConditions;
 import io.etcdaws.platform.os.MonotonicClock;
-import io.etcdaws.platform.os.SystemMonotonicClock;
+import io.etcdaws.platform.os.Threads;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.SplittableRandom;
@@ -80,7 +80,7 @@ public record ActorAssembly(
             EarlierBackupSource backup) {
         return new ActorAssembly(
                 settings,
-                SystemMonotonicClock.OF_PROCESS,
+                Threads.REAL,
                 client,
                 backup,
                 Optional.empty(),

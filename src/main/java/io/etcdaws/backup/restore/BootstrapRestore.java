@@ -14,11 +14,11 @@ import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.datadir.EtcdSnapshotTool;
 import io.etcdaws.platform.files.FileErrors;
+import io.etcdaws.platform.os.Stopwatch;
 import io.etcdaws.platform.os.Threads;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.function.Supplier;
 
 /**
  * Gives a new group its first data. All nodes run this: one restores, and the others wait. {@link BootstrapRestoreRules} decides.
@@ -42,7 +42,7 @@ public record BootstrapRestore(
 
     /** Restores the backup, or waits until the group has had a cluster. Returns the cluster's id if this node has restored it. */
     public Optional<ClusterId> run() throws CommandFailedException, IOException {
-        Supplier<Duration> waited = Threads.stopwatch();
+        Stopwatch waited = Threads.stopwatch();
         String told = "";
         int failures = 0;
         while (true) {
@@ -93,8 +93,8 @@ public record BootstrapRestore(
         return action + ", because " + step.why();
     }
 
-    private boolean isOver(Supplier<Duration> waited) {
-        return waited.get().compareTo(invocation.timeout()) > 0;
+    private boolean isOver(Stopwatch waited) {
+        return waited.hasExceeded(invocation.timeout());
     }
 
     private ClusterId restore(Observation seen) throws CommandFailedException, IOException {

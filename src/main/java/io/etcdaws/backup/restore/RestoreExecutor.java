@@ -38,6 +38,7 @@ import io.etcdaws.platform.config.SnapshotLocations;
 import io.etcdaws.platform.datadir.EtcdData;
 import io.etcdaws.platform.datadir.EtcdSnapshotTool;
 import io.etcdaws.platform.datadir.RestoreTargetData;
+import io.etcdaws.platform.os.Stopwatch;
 import io.etcdaws.platform.os.Threads;
 import java.io.Closeable;
 import java.io.IOException;
@@ -48,7 +49,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Supplier;
 
 /**
  * Restores a snapshot on this node as a new cluster, step by step:
@@ -203,7 +203,7 @@ public final class RestoreExecutor implements Closeable {
     public RestorePlan plan() throws CommandFailedException, IOException {
         data.requireOwner();
         Observation seen = group.observe();
-        Supplier<Duration> waited = Threads.stopwatch();
+        Stopwatch waited = Threads.stopwatch();
         RestoreDiskState disk = data.traces(seen, ports.machine());
         RestoreStep step = stateMachine.first(disk, seen, Duration.ZERO);
         if (step instanceof RestoreStep.Wait wait) {
@@ -213,7 +213,7 @@ public final class RestoreExecutor implements Closeable {
             Threads.sleep(RestoreGroupMonitor.PAUSE);
             seen = group.observe();
             disk = data.traces(seen, ports.machine());
-            step = stateMachine.first(disk, seen, waited.get());
+            step = stateMachine.first(disk, seen, waited.elapsed());
         }
         if (step instanceof RestoreStep.Refuse refuse) {
             throw new CommandFailedException(ExitCode.REFUSED, refuse.why());
@@ -327,11 +327,11 @@ public final class RestoreExecutor implements Closeable {
 
     /** Waits, since a cluster without quorum may only be starting, or electing a leader. */
     private Observation awaitLoss() throws CommandFailedException {
-        Supplier<Duration> waited = Threads.stopwatch();
+        Stopwatch waited = Threads.stopwatch();
         ports.operator()
                 .say("Waiting " + RestoringNodeRules.RECOVERY.toSeconds() + " s, in case the old cluster recovers");
         Observation seen = group.requireMayBegin();
-        while (!RestoringNodeRules.isLost(waited.get())) {
+        while (!RestoringNodeRules.isLost(waited.elapsed())) {
             Threads.sleep(RestoreGroupMonitor.PAUSE);
             seen = group.requireMayBegin();
         }
@@ -398,9 +398,9 @@ public final class RestoreExecutor implements Closeable {
     }
 
     private void takeLock() throws CommandFailedException, IOException {
-        Supplier<Duration> waited = Threads.stopwatch();
+        Stopwatch waited = Threads.stopwatch();
         while (!ports.machine().tryLock()) {
-            group.pause(waited.get(), Problem.of(ObservationText.LOCKED_OUT));
+            group.pause(waited.elapsed(), Problem.of(ObservationText.LOCKED_OUT));
         }
     }
 
@@ -408,18 +408,18 @@ public final class RestoreExecutor implements Closeable {
             throws CommandFailedException, IOException {
         // From here on, etcd's unit may start etcd.
         ports.machine().unlock();
-        Supplier<Duration> waited = Threads.stopwatch();
-        Supplier<Duration> withoutQuorum = waited;
+        Stopwatch waited = Threads.stopwatch();
+        Stopwatch withoutQuorum = waited;
         boolean reminded = false;
         Observation seen = group.observe();
         while (!RestoringNodeRules.servesHere(restored, seen)) {
             if (!RestoredClusterQuorumLoss.hasLostQuorum(restored, seen)) {
                 withoutQuorum = Threads.stopwatch();
-            } else if (RestoringNodeRules.isLost(withoutQuorum.get())) {
+            } else if (RestoringNodeRules.isLost(withoutQuorum.elapsed())) {
                 throw new CommandFailedException(ExitCode.TIMED_OUT, stateMachine.quorumLost(restored));
             }
             endOldAlarms(restored, seen);
-            if (!reminded && waited.get().compareTo(TIME_TO_START) > 0) {
+            if (!reminded && waited.hasExceeded(TIME_TO_START)) {
                 ports.operator()
                         .say(Fix.of(
                                         "etcd does not serve yet. If its unit does not run, start it",
@@ -428,7 +428,7 @@ public final class RestoreExecutor implements Closeable {
                 reminded = true;
             }
             group.pause(
-                    waited.get(),
+                    waited.elapsed(),
                     new Problem(
                             "etcd does not serve the restored data",
                             Fix.of("if its unit does not run, start it", ExternalCommand.START_ETCD.here())

@@ -23,12 +23,11 @@ import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.datadir.EtcdSnapshotTool;
 import io.etcdaws.platform.files.FileErrors;
+import io.etcdaws.platform.os.Stopwatch;
 import io.etcdaws.platform.os.Threads;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.Optional;
 import java.util.function.BiPredicate;
-import java.util.function.Supplier;
 
 /** Tags the group for a restore, and waits until all nodes have given up their data, or cancels the restore. {@link RestoreStateMachine} decides. */
 record RestoreFencer(
@@ -65,7 +64,7 @@ record RestoreFencer(
             Optional<DataStateVersion> old,
             BiPredicate<RestoringNodeRules.Start, Observation> mustWait)
             throws CommandFailedException, IOException {
-        Supplier<Duration> waited = Threads.stopwatch();
+        Stopwatch waited = Threads.stopwatch();
         RestoreClaim claim = first;
         Optional<RepeatedGroupAnswers> earlier = Optional.empty();
         String told = "";
@@ -76,8 +75,8 @@ record RestoreFencer(
                 return;
             }
             RepeatedGroupAnswers progress = earlier.isPresent()
-                    ? earlier.get().then(start, waited.get())
-                    : RepeatedGroupAnswers.first(start, waited.get());
+                    ? earlier.get().then(start, waited.elapsed())
+                    : RepeatedGroupAnswers.first(start, waited.elapsed());
             earlier = Optional.of(progress);
             RestoreStep step = stateMachine.next(record, claim, old, progress, seen);
             if (step instanceof RestoreStep.Place) {
@@ -130,8 +129,8 @@ record RestoreFencer(
     CommandFailedException cancel(RestoreStep.Cancel step) throws CommandFailedException, IOException {
         data.store(step.record());
         // A node that confirms at this moment writes the restore into the tag again.
-        Supplier<Duration> sinceTag = Threads.stopwatch();
-        Supplier<Duration> waited = Threads.stopwatch();
+        Stopwatch sinceTag = Threads.stopwatch();
+        Stopwatch waited = Threads.stopwatch();
         do {
             Observation seen = group.observe();
             Optional<ClusterTag> before = RestoreStateMachine.withdrawal(step.record(), seen);
@@ -140,8 +139,8 @@ record RestoreFencer(
                 sinceTag = Threads.stopwatch();
             }
             Threads.sleep(RestoreGroupMonitor.PAUSE);
-        } while (sinceTag.get().compareTo(RepeatedGroupAnswers.TIME_TO_SEE_TAG) < 0
-                && waited.get().compareTo(stateMachine.timeout()) < 0);
+        } while (!sinceTag.hasReached(RepeatedGroupAnswers.TIME_TO_SEE_TAG)
+                && !waited.hasReached(stateMachine.timeout()));
         data.putBack(step.record());
         data.cleanUp(step.record().cluster());
         return new CommandFailedException(ExitCode.REFUSED, step.why());

@@ -3,6 +3,7 @@ package io.etcdaws.backup.snapshot;
 import io.etcdaws.model.ObservationText;
 import io.etcdaws.platform.etcd.MemberSnapshot;
 import io.etcdaws.platform.files.ScratchPlaceCheck;
+import io.etcdaws.platform.os.Stopwatch;
 import io.etcdaws.platform.os.Threads;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -13,7 +14,6 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
-import java.util.function.Supplier;
 
 /**
  * Reads etcd's stream on a thread of its own, so that a slow store cannot keep it open: while it is open, etcd reuses no pages, and its
@@ -108,9 +108,9 @@ final class SnapshotStreamSpooler implements AutoCloseable {
         }
         for (var next = nextChange(); !isTaken(bytes); next = nextChange()) {
             requireInTime();
-            Supplier<Duration> waiting = Threads.stopwatch();
+            Stopwatch waiting = Threads.stopwatch();
             Threads.endsWithin(next, POLL);
-            waited = waited.plus(waiting.get());
+            waited = waited.plus(waiting.elapsed());
         }
     }
 

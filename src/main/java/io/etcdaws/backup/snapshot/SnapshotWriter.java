@@ -8,6 +8,7 @@ import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.SnapshotId;
 import io.etcdaws.platform.datadir.DamagedSnapshotException;
 import io.etcdaws.platform.etcd.MemberSnapshot;
+import io.etcdaws.platform.os.Stopwatch;
 import io.etcdaws.platform.os.Threads;
 import java.io.IOException;
 import java.io.InputStream;
@@ -20,7 +21,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.zip.Deflater;
 import java.util.zip.GZIPOutputStream;
 import org.slf4j.Logger;
@@ -110,13 +110,13 @@ public final class SnapshotWriter {
     <E extends Exception> Result save(Origin<E> origin, Instant at, Instant now) throws IOException, E {
         Instant named = at;
 
-        Supplier<Duration> elapsed = Threads.stopwatch();
+        Stopwatch stopwatch = Threads.stopwatch();
         for (int uploads = 1; ; uploads++) {
             // Pruning goes by the store's clock, which may have jumped since the first upload.
             Instant ofStore = uploads == 1 ? now : snapshots.now();
             try (MemberSnapshot member = origin.open()) {
                 SnapshotId id = new SnapshotId(historyOf(member.cluster()), named);
-                Instant begun = Collections.max(List.of(ofStore, now.plus(elapsed.get())));
+                Instant begun = Collections.max(List.of(ofStore, now.plus(stopwatch.elapsed())));
                 Optional<Result> result = write(id, member, now, begun);
                 if (result.isPresent()) {
                     return result.get();

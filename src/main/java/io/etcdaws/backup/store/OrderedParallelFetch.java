@@ -1,5 +1,6 @@
 package io.etcdaws.backup.store;
 
+import io.etcdaws.platform.os.Stopwatch;
 import io.etcdaws.platform.os.Threads;
 import java.io.IOException;
 import java.time.Duration;
@@ -8,7 +9,6 @@ import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletionException;
 import java.util.function.BiConsumer;
-import java.util.function.Supplier;
 
 /**
  * Fetches many things in parallel, and delivers them in the order in which they were added. The {@link FetchBudget} bounds the bytes that
@@ -75,8 +75,8 @@ public final class OrderedParallelFetch<T> implements AutoCloseable {
         }
         pendingBytes += bytes;
         pending.add(new Pending<>(bytes, Threads.start("fetch", () -> {
-            Supplier<Duration> elapsed = Threads.stopwatch();
-            return new Answer<>(request.send(), elapsed.get());
+            Stopwatch stopwatch = Threads.stopwatch();
+            return new Answer<>(request.send(), stopwatch.elapsed());
         })));
         return true;
     }

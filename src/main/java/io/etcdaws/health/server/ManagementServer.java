@@ -8,6 +8,7 @@ import com.google.gson.JsonObject;
 import io.etcdaws.health.page.PageResponses;
 import io.etcdaws.health.page.PageView;
 import io.etcdaws.platform.Json;
+import io.etcdaws.platform.os.Stopwatch;
 import io.etcdaws.platform.os.Threads;
 import java.net.InetSocketAddress;
 import java.nio.channels.UnresolvedAddressException;
@@ -17,7 +18,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
@@ -121,13 +121,12 @@ public final class ManagementServer {
     }
 
     private Flow<HttpRequest, HttpResponse, NotUsed> connection() {
-        Supplier<Duration> age = Threads.stopwatch();
+        Stopwatch age = Threads.stopwatch();
         return Flow.of(HttpRequest.class)
                 .idleTimeout(TIME_FOR_REQUEST)
                 .onErrorComplete(StreamIdleTimeoutException.class)
                 .mapAsync(1, request -> {
-                    boolean mayBeKept =
-                            request.getUri().path().equals(VIEW) && age.get().compareTo(KEPT_FOR_PAGE) < 0;
+                    boolean mayBeKept = request.getUri().path().equals(VIEW) && !age.hasReached(KEPT_FOR_PAGE);
                     return handle(request)
                             .thenApply(answer -> mayBeKept && answer.status().equals(StatusCodes.OK)
                                     ? answer

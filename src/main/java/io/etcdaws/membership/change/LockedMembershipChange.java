@@ -26,6 +26,7 @@ import io.etcdaws.platform.etcd.EtcdClient.Lock;
 import io.etcdaws.platform.etcd.EtcdClient.MemberList;
 import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.etcd.EtcdException.Kind;
+import io.etcdaws.platform.os.Stopwatch;
 import io.etcdaws.platform.os.Threads;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -37,7 +38,6 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -72,7 +72,7 @@ final class LockedMembershipChange extends ChangeAttempt {
 
     private final MembershipChange change;
     private final List<EtcdEndpoint> via;
-    private volatile Supplier<Duration> sinceLockWasAsked = () -> Duration.ZERO;
+    private volatile Optional<Stopwatch> sinceLockWasAsked = Optional.empty();
 
     LockedMembershipChange(Context context, MembershipChange change, ClusterView basis, List<EtcdEndpoint> via) {
         super(context, basis);
@@ -140,7 +140,7 @@ final class LockedMembershipChange extends ChangeAttempt {
     }
 
     private CompletionStage<ChangeOutcome> lock(Route route) {
-        sinceLockWasAsked = Threads.stopwatchWithSuspensions();
+        sinceLockWasAsked = Optional.of(Threads.stopwatchWithSuspensions());
         return EtcdCallFutures.branch(
                 client.lock(route.sender(), context.holder()),
                 attempt -> attempt.taken().isPresent()
@@ -241,10 +241,10 @@ final class LockedMembershipChange extends ChangeAttempt {
 
     private CompletionStage<ChangeOutcome> probeAgain(Route route) {
         passed("transferred");
-        Supplier<Duration> sinceProbe = Threads.stopwatchWithSuspensions();
+        Stopwatch sinceProbe = Threads.stopwatchWithSuspensions();
         QuorumCheck check = new QuorumCheck(change, basis);
         return probe(peersToProbe(check))
-                .thenApply(states -> check.objection(states).or(() -> tooOld(sinceProbe.get())))
+                .thenApply(states -> check.objection(states).or(() -> tooOld(sinceProbe.elapsed())))
                 .thenCompose(objection -> objection.isPresent() ? refuseForNow(objection.get()) : send(route));
     }
 
@@ -267,7 +267,7 @@ final class LockedMembershipChange extends ChangeAttempt {
             return Optional.of("the last probe of the voters is " + probeAge.toMillis() + " ms old, so this process was"
                     + " probably paused; nothing was changed");
         }
-        Duration lock = sinceLockWasAsked.get();
+        Duration lock = sinceLockWasAsked.map(Stopwatch::elapsed).orElse(Duration.ZERO);
         return lock.compareTo(client.lockLasts()) < 0
                 ? Optional.empty()
                 : Optional.of("the lock may have expired after " + lock.toMillis() + " ms; nothing was changed");

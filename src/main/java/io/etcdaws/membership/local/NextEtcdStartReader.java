@@ -15,6 +15,7 @@ import io.etcdaws.platform.datadir.DatabaseFile;
 import io.etcdaws.platform.datadir.EtcdData;
 import io.etcdaws.platform.etcd.options.EtcdCommand;
 import io.etcdaws.platform.os.ProgramLocator;
+import io.etcdaws.platform.os.Stopwatch;
 import io.etcdaws.platform.os.SystemdQuery;
 import io.etcdaws.platform.os.Threads;
 import java.io.IOException;
@@ -46,7 +47,7 @@ final class NextEtcdStartReader {
     private final EtcdData data;
     private final LastEtcdVariablesFile ofLastStart;
     private Optional<NextEtcdStart> last = Optional.empty();
-    private Supplier<Duration> sinceRead = Threads.stopwatch();
+    private Stopwatch sinceRead = Threads.stopwatch();
 
     NextEtcdStartReader(Settings settings) {
         this.settings = settings;
@@ -61,7 +62,7 @@ final class NextEtcdStartReader {
         }
         boolean insists = forced.isPresent() && precedesEtcd();
         if (last.isEmpty()
-                || sinceRead.get().compareTo(KEPT_FOR) > 0
+                || sinceRead.hasExceeded(KEPT_FOR)
                 || (insists && ForcedStartRules.mayBeUnread(last.get().withNote(forced)))) {
             last = Optional.of(readNow(insists ? WITH_NOTE : SystemdQuery.LIMIT));
             sinceRead = Threads.stopwatch();

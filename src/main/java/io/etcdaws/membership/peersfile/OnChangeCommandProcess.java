@@ -4,13 +4,13 @@ import io.etcdaws.model.ObservationText;
 import io.etcdaws.platform.config.OnChangeCommand;
 import io.etcdaws.platform.config.OnChangeCommand.Result;
 import io.etcdaws.platform.os.ChildProcess;
+import io.etcdaws.platform.os.Stopwatch;
 import io.etcdaws.platform.os.Threads;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.concurrent.CancellationException;
-import java.util.function.Supplier;
 
 /** One run of an {@link OnChangeCommand}. At its timeout, or when etcd-aws stops, it is killed with its child processes. */
 final class OnChangeCommandProcess {
@@ -27,10 +27,11 @@ final class OnChangeCommandProcess {
         ProcessBuilder builder = new ProcessBuilder(command.argv()).redirectErrorStream(true);
         builder.environment()
                 .put(OnChangeCommand.PATH_VARIABLE, command.peersFile().toString());
-        Supplier<Duration> took = Threads.stopwatch();
+        Stopwatch took = Threads.stopwatch();
         try {
             return exited(
-                    ChildProcess.start(builder).await(command.deadline(), "", output::add, output::add), took.get());
+                    ChildProcess.start(builder).await(command.deadline(), "", output::add, output::add),
+                    took.elapsed());
         } catch (ChildProcess.TimedOut _) {
             return new Result(
                     false,

@@ -20,6 +20,7 @@ import io.etcdaws.platform.files.FileErrors;
 import io.etcdaws.platform.files.SymlinkGuard;
 import io.etcdaws.platform.files.SymlinkSafeFile;
 import io.etcdaws.platform.os.Retry;
+import io.etcdaws.platform.os.Stopwatch;
 import io.etcdaws.platform.os.Threads;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -28,7 +29,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Supplier;
 
 /** Turns the plan of a takeover into its list of changes. {@link UnitSwitch} undoes them. */
 record TakeOverSteps(SetupHost host, TakeOverPlan plan, UnitSwitch unit) {
@@ -160,13 +160,13 @@ record TakeOverSteps(SetupHost host, TakeOverPlan plan, UnitSwitch unit) {
 
     /** Returns why this node must wait. */
     private Optional<String> takeTurn() {
-        Supplier<Duration> elapsed = Threads.stopwatch();
+        Stopwatch stopwatch = Threads.stopwatch();
         try {
             return plan.cluster()
                     .lock(LOCK_TIME)
                     .map(holder -> "the members are locked by " + holder)
                     .or(() -> plan.cluster().survey().whyNotReady())
-                    .or(() -> elapsed.get().compareTo(LOCK_TIME.dividedBy(2)) < 0
+                    .or(() -> !stopwatch.hasReached(LOCK_TIME.dividedBy(2))
                             ? Optional.empty()
                             : Optional.of("the check took so long that the lock may expire"));
         } catch (IOException e) {

@@ -1,12 +1,12 @@
 package io.etcdaws.platform.aws;
 
+import io.etcdaws.platform.os.Stopwatch;
 import io.etcdaws.platform.os.Threads;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.auth.credentials.AwsCredentialsProvider;
@@ -34,7 +34,7 @@ final class OffloadedCredentials implements IdentityProvider<AwsCredentialsIdent
     private final Optional<String> profile;
     private volatile AwsCredentialsProvider source;
     private volatile boolean doubted;
-    private Supplier<Duration> sinceRenewal = () -> BETWEEN_RENEWALS;
+    private @Nullable Stopwatch sinceRenewal;
     private @Nullable CompletableFuture<AwsCredentialsIdentity> search;
 
     OffloadedCredentials(ActorSystem<?> system, AwsSettings settings) {
@@ -98,7 +98,7 @@ final class OffloadedCredentials implements IdentityProvider<AwsCredentialsIdent
     }
 
     private CompletableFuture<AwsCredentialsIdentity> startSearch() {
-        boolean renews = doubted && sinceRenewal.get().compareTo(BETWEEN_RENEWALS) >= 0;
+        boolean renews = doubted && (sinceRenewal == null || sinceRenewal.hasReached(BETWEEN_RENEWALS));
         if (renews) {
             doubted = false;
             sinceRenewal = Threads.stopwatch();

@@ -1,15 +1,14 @@
 package io.etcdaws.platform.cli;
 
 import io.etcdaws.model.ObservationText;
+import io.etcdaws.platform.os.Stopwatch;
 import io.etcdaws.platform.os.Threads;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.time.Duration;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongFunction;
-import java.util.function.Supplier;
 
 /** How far a long step has come. Only those from {@link CommandSession#progress} are shown. Thread-safe. */
 public final class Progress {
@@ -22,7 +21,7 @@ public final class Progress {
     private record Measure(LongFunction<String> amount, String unit, OptionalLong total) {}
 
     private final String label;
-    private final Supplier<Duration> elapsed = Threads.stopwatch();
+    private final Stopwatch stopwatch = Threads.stopwatch();
     private final AtomicLong done = new AtomicLong();
     private volatile Measure measure = new Measure(Long::toString, "", OptionalLong.empty());
     private volatile boolean over;
@@ -82,7 +81,7 @@ public final class Progress {
                 ? " of " + now.amount().apply(now.total().getAsLong())
                 : "";
         String amount = done.get() == 0 && of.isEmpty() ? "" : now.amount().apply(done.get()) + of + now.unit() + ", ";
-        return label + ": " + amount + elapsed.get().toSeconds() + " s";
+        return label + ": " + amount + stopwatch.elapsed().toSeconds() + " s";
     }
 
     /** Empty without a total. */

@@ -1,5 +1,6 @@
 package io.etcdaws.platform.cli;
 
+import io.etcdaws.platform.os.Stopwatch;
 import io.etcdaws.platform.os.Threads;
 import java.io.OutputStream;
 import java.io.PrintStream;
@@ -8,7 +9,6 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
 
 /** Shows the innermost step of a command that takes long: with a bar in a terminal, and elsewhere with a line now and then. Thread-safe. */
 final class ProgressDisplay implements AutoCloseable {
@@ -19,7 +19,7 @@ final class ProgressDisplay implements AutoCloseable {
     private static final String CLEAR_LINE = "\r\u001b[K";
 
     private final Terminal terminal;
-    private final Supplier<Duration> elapsed = Threads.stopwatch();
+    private final Stopwatch stopwatch = Threads.stopwatch();
     private final CompletableFuture<Boolean> closed = new CompletableFuture<>();
     private final Deque<Progress> steps = new ArrayDeque<>();
     private Duration due;
@@ -86,7 +86,7 @@ final class ProgressDisplay implements AutoCloseable {
 
     synchronized void tick() {
         steps.removeIf(Progress::isOver);
-        if (steps.isEmpty() || closed.isDone() || isInLine || elapsed.get().compareTo(due) < 0) {
+        if (steps.isEmpty() || closed.isDone() || isInLine || !stopwatch.hasReached(due)) {
             removeBar();
             return;
         }
@@ -97,7 +97,7 @@ final class ProgressDisplay implements AutoCloseable {
             isDrawn = true;
         } else {
             terminal.errors().println(step.line());
-            due = elapsed.get().plus(BETWEEN_LINES);
+            due = stopwatch.elapsed().plus(BETWEEN_LINES);
         }
         terminal.errors().flush();
     }

@@ -2,6 +2,7 @@ package io.etcdaws.platform.http;
 
 import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.platform.http.TcpConnector.Route;
+import io.etcdaws.platform.os.Stopwatch;
 import io.etcdaws.platform.os.Threads;
 import java.net.URI;
 import java.time.Duration;
@@ -12,7 +13,6 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.event.LoggingAdapter;
@@ -115,11 +115,11 @@ public final class PooledHttp {
         HttpRequest sent = route.proxyReadsRequests() ? addressedToProxy(request, origin, route) : request;
         // The answer to HEAD has no body, and its length is that of the whole object.
         long limit = request.method().equals(HttpMethods.HEAD) ? Long.MAX_VALUE : maxBytes;
-        Supplier<Duration> elapsed = Threads.stopwatch();
+        Stopwatch stopwatch = Threads.stopwatch();
         CompletionStage<HttpResponse> head =
                 http.singleRequest(sent, tls, pools.computeIfAbsent(route, this::poolSettings), log);
         CompletionStage<Response> whole = head.thenComposeAsync(
-                        it -> readBody(it, limit, elapsed), system.executionContext())
+                        it -> readBody(it, limit, stopwatch), system.executionContext())
                 .thenApply(response -> route.proxyReadsRequests() ? notFromProxy(response) : response)
                 .thenApply(response -> withinLimits(request, response));
         CompletionStage<?> timed = transfers.isPresent() ? head : whole;
@@ -180,19 +180,19 @@ public final class PooledHttp {
         return response;
     }
 
-    private CompletionStage<Response> readBody(HttpResponse head, long maxBytes, Supplier<Duration> elapsed) {
+    private CompletionStage<Response> readBody(HttpResponse head, long maxBytes, Stopwatch stopwatch) {
         HttpEntity limited = AnswerLimits.inFewPieces(head.entity().withSizeLimit(maxBytes));
         CompletionStage<HttpEntity.Strict> body = transfers.isEmpty() || limited instanceof HttpEntity.Strict
                 ? limited.toStrict(timeout.plus(IDLE_MARGIN).toMillis(), maxBytes, system)
-                : watched(limited, elapsed).toStrict(LONGEST_TRANSFER.toMillis(), maxBytes, system);
+                : watched(limited, stopwatch).toStrict(LONGEST_TRANSFER.toMillis(), maxBytes, system);
         return body.thenApplyAsync(entity -> new Response(head, entity.getData()), system.executionContext());
     }
 
     /** The same body, which fails if it stalls. */
-    private HttpEntity watched(HttpEntity body, Supplier<Duration> elapsed) {
+    private HttpEntity watched(HttpEntity body, Stopwatch stopwatch) {
         return HttpEntities.createCloseDelimited(
                 body.getContentType(), body.getDataBytes().idleTimeout(timeout).map(piece -> {
-                    transfers.orElseThrow().arrived(piece.size(), elapsed.get());
+                    transfers.orElseThrow().arrived(piece.size(), stopwatch.elapsed());
                     return piece;
                 }));
     }

@@ -14,7 +14,6 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 
 /**
  * Another program. When it is closed, or this process ends, it and its children get SIGTERM, and soon SIGKILL. As in {@link Threads}, an
@@ -108,7 +107,7 @@ public final class ChildProcess implements Closeable {
     /** Passes the output on as it comes, and returns the exit code. Always closes the program. */
     public int await(Duration limit, String advice, Consumer<byte[]> output, Consumer<byte[]> errors)
             throws IOException {
-        Supplier<Duration> elapsed = Threads.REAL.stopwatch();
+        Stopwatch stopwatch = Threads.REAL.stopwatch();
         try {
             while (true) {
                 boolean ended = !process.isAlive();
@@ -117,7 +116,7 @@ public final class ChildProcess implements Closeable {
                 if (ended) {
                     return process.exitValue();
                 }
-                if (hasPassed(limit, elapsed)) {
+                if (stopwatch.hasReached(limit)) {
                     throw new TimedOut(name + " did not finish within " + ObservationText.duration(limit)
                             + " and was killed. " + advice);
                 }
@@ -144,10 +143,6 @@ public final class ChildProcess implements Closeable {
         if (Thread.currentThread().isInterrupted()) {
             throw Threads.cancelled();
         }
-    }
-
-    private static boolean hasPassed(Duration time, Supplier<Duration> elapsed) {
-        return elapsed.get().compareTo(time) >= 0;
     }
 
     @Override
@@ -185,10 +180,10 @@ public final class ChildProcess implements Closeable {
     }
 
     private static void awaitEnd(Process root, Duration forRoot, List<ProcessHandle> tree, Duration forAll) {
-        Supplier<Duration> elapsed = Threads.REAL.stopwatch();
+        Stopwatch stopwatch = Threads.REAL.stopwatch();
         boolean interrupted = Thread.interrupted();
-        while ((root.isAlive() && !hasPassed(forRoot, elapsed))
-                || (tree.stream().anyMatch(ProcessHandle::isAlive) && !hasPassed(forAll, elapsed))) {
+        while ((root.isAlive() && !stopwatch.hasReached(forRoot))
+                || (tree.stream().anyMatch(ProcessHandle::isAlive) && !stopwatch.hasReached(forAll))) {
             LockSupport.parkNanos(POLL.toNanos());
         }
         if (interrupted) {

@@ -1,11 +1,13 @@
 package io.etcdaws.platform.os;
 
 import io.etcdaws.model.time.MonotonicTime;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.function.Supplier;
 
-/** Gives actors and jobs their time. They cannot use the wall clock, which often jumps when NTP first answers, and would end waits early. */
+/**
+ * Tells the time. Durations come from {@link #now}, because the wall clock often jumps when NTP first answers, and would end waits early.
+ * Actors and jobs are given their clock. Blocking code uses that of its thread, through {@link Threads}.
+ */
 public interface MonotonicClock {
     MonotonicTime now();
 
@@ -16,14 +18,18 @@ public interface MonotonicClock {
         return toWallClock(now());
     }
 
-    /** Returns this clock, plus the time for which the machine is suspended from now on. Only the wall clock shows that time. */
+    /** Measures the time from now on. It may stop while the machine is suspended. */
+    default Stopwatch stopwatch() {
+        return new Stopwatch(this, false);
+    }
+
+    /** Measures the age of something that expires, such as a lock. It also counts the time for which the machine is suspended. */
+    default Stopwatch stopwatchWithSuspensions() {
+        return new Stopwatch(this, true);
+    }
+
+    /** Returns this clock, plus the time for which the machine is suspended from now on. */
     default Supplier<MonotonicTime> countingSuspensions() {
-        MonotonicTime start = now();
-        Instant startOnWall = toWallClock(start);
-        return () -> {
-            MonotonicTime now = now();
-            MonotonicTime byWall = start.plus(Duration.between(startOnWall, toWallClock(now)));
-            return byWall.isAfter(now) ? byWall : now;
-        };
+        return stopwatchWithSuspensions()::now;
     }
 }

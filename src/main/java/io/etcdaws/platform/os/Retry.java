@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.IntFunction;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 
 /** The pauses of blocking code that repeats a call or polls, and their limit. For one series of attempts on one thread. */
 public final class Retry {
@@ -27,8 +26,8 @@ public final class Retry {
 
     /** The limit counts from now, and includes the time of the attempts. */
     public static Retry within(Duration limit, Duration pause) {
-        Supplier<Duration> elapsed = Threads.stopwatch();
-        return new Retry(_ -> elapsed.get().compareTo(limit) < 0 ? Optional.of(pause) : Optional.empty());
+        Stopwatch stopwatch = Threads.stopwatch();
+        return new Retry(_ -> stopwatch.hasReached(limit) ? Optional.empty() : Optional.of(pause));
     }
 
     /** Allows one attempt more than there are pauses. */

@@ -1,5 +1,6 @@
 package io.etcdaws.platform.os;
 
+import io.etcdaws.model.time.MonotonicTime;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -11,7 +12,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Supplier;
 
 /**
  * Starts threads, lets them wait, and tells them the time. Code that blocks only here can be cancelled, and runs in the simulator.
@@ -22,13 +22,13 @@ import java.util.function.Supplier;
 public final class Threads {
     private static final Duration FOREVER = Duration.ofDays(365 * 100);
 
-    /** The real threads and clocks, for what no test may replace, such as the time limit of a real process. */
+    /** The real threads and the real clock. All actors and jobs of a process share this clock, so their readings can be compared. */
     public static final Scheduler REAL = new OfMachine();
 
     private static final ThreadLocal<Scheduler> SCHEDULER = ThreadLocal.withInitial(() -> REAL);
 
-    /** Runs threads, lets time pass, and has the clocks. The simulator has its own. */
-    public interface Scheduler {
+    /** Runs threads, lets time pass, and is their clock. The simulator has its own. */
+    public interface Scheduler extends MonotonicClock {
         /** Returns what interrupts the new thread. */
         Runnable start(String name, Runnable work);
 
@@ -39,15 +39,22 @@ public final class Threads {
             endsWithin(new CompletableFuture<>(), time);
         }
 
+        /** The time since any fixed origin. */
         long nanoTime();
 
+        @Override
         default Instant wallClock() {
             return Instant.now();
         }
 
-        default Supplier<Duration> stopwatch() {
-            long start = nanoTime();
-            return () -> Duration.ofNanos(nanoTime() - start);
+        @Override
+        default MonotonicTime now() {
+            return new MonotonicTime(Duration.ofNanos(nanoTime()));
+        }
+
+        @Override
+        default Instant toWallClock(MonotonicTime time) {
+            return wallClock().plus(now().until(time));
         }
     }
 
@@ -139,23 +146,18 @@ public final class Threads {
     }
 
     /** Measures the time from now on, with a monotonic clock. That clock may stop while the machine is suspended. */
-    public static Supplier<Duration> stopwatch() {
+    public static Stopwatch stopwatch() {
         return SCHEDULER.get().stopwatch();
     }
 
     /** Measures the age of something that expires, such as a lock. It is the longer time of both clocks, so a suspension counts. */
-    public static Supplier<Duration> stopwatchWithSuspensions() {
-        Scheduler scheduler = SCHEDULER.get();
-        Supplier<Duration> stopwatch = scheduler.stopwatch();
-        Instant start = scheduler.wallClock();
-        return () -> {
-            Duration monotonic = stopwatch.get();
-            Duration wall = Duration.between(start, scheduler.wallClock());
-            return monotonic.compareTo(wall) > 0 ? monotonic : wall;
-        };
+    public static Stopwatch stopwatchWithSuspensions() {
+        return SCHEDULER.get().stopwatchWithSuspensions();
     }
 
     static class OfMachine implements Scheduler {
+        private final long origin = System.nanoTime();
+
         @Override
         public Runnable start(String name, Runnable work) {
             return CachedThreadExecutor.start(name, work);
@@ -175,7 +177,7 @@ public final class Threads {
 
         @Override
         public long nanoTime() {
-            return System.nanoTime();
+            return System.nanoTime() - origin;
         }
     }
 }

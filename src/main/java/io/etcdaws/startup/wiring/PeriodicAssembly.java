@@ -44,7 +44,6 @@ import io.etcdaws.platform.etcd.credentials.Credentials;
 import io.etcdaws.platform.jobs.OpenConditions;
 import io.etcdaws.platform.os.MonotonicClock;
 import io.etcdaws.platform.os.ScratchDirectory;
-import io.etcdaws.platform.os.SystemMonotonicClock;
 import io.etcdaws.platform.os.Threads;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -71,7 +70,7 @@ final class PeriodicAssembly implements JobRegistry.Reports {
     /** This time allows six attempts of two calls, and a membership change. */
     private static final Duration LONGEST_ROUND = Duration.ofMinutes(5);
 
-    private final MonotonicClock clock = SystemMonotonicClock.OF_PROCESS;
+    private final MonotonicClock clock = Threads.REAL;
     private final OpenConditions conditions = new OpenConditions();
     private final ActorRef<PeriodicMode.Command> mode;
     private final JobRegistry jobs;

@@ -23,7 +23,7 @@ import io.etcdaws.platform.config.CommandLineOverrides;
 import io.etcdaws.platform.config.ReconcileSettings.Mode;
 import io.etcdaws.platform.config.Settings;
 import io.etcdaws.platform.logging.Logging;
-import io.etcdaws.platform.os.SystemMonotonicClock;
+import io.etcdaws.platform.os.Threads;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -147,7 +147,7 @@ final class RunCommand implements Command {
         List<String> unknown = PlanRules.unknown(decision, seen, settings.policy()).stream()
                 .map(PlanRules.Unknown::text)
                 .toList();
-        Instant observedAt = SystemMonotonicClock.OF_PROCESS.toWallClock(seen.now());
+        Instant observedAt = Threads.REAL.toWallClock(seen.now());
         return new PlanReport(
                 decision, seen, observedAt, unknown, settings.local().peersFile());
     }

@@ -25,8 +25,8 @@ import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.etcd.MemberSnapshot;
 import io.etcdaws.platform.etcd.client.ChangeSource;
 import io.etcdaws.platform.etcd.client.MaintenanceClient;
+import io.etcdaws.platform.os.CounterClock;
 import io.etcdaws.platform.os.MonotonicClock;
-import io.etcdaws.platform.os.SystemMonotonicClock;
 import io.etcdaws.startup.wiring.JobBench;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -70,7 +70,7 @@ class SnapshotJobsTest {
 
     private SnapshotRepository snapshots;
     private final MonotonicClock clock =
-            new SystemMonotonicClock(() -> now.plus(clockAhead), () -> TimeUnit.SECONDS.toNanos(now.getEpochSecond()));
+            new CounterClock(() -> now.plus(clockAhead), () -> TimeUnit.SECONDS.toNanos(now.getEpochSecond()));
     private JobBench jobs;
 
     @BeforeEach

@@ -321,7 +321,7 @@ class FakePorts
         return new FakeClock() {
             @Override
             public Instant wallClock() {
-                return now();
+                return FakePorts.this.now();
             }
 
             @Override

@@ -22,7 +22,7 @@ import io.etcdaws.platform.etcd.EtcdSettings;
 import io.etcdaws.platform.etcd.client.ChangeSource;
 import io.etcdaws.platform.etcd.client.HttpEtcdClient;
 import io.etcdaws.platform.etcd.credentials.Credentials;
-import io.etcdaws.platform.os.SystemMonotonicClock;
+import io.etcdaws.platform.os.CounterClock;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -65,7 +65,7 @@ class ProvenMomentIT extends WholeProgramTest {
                 saveSnapshot().id().cluster(),
                 new ChangeRecorder.Parts(
                         Duration.ZERO,
-                        new SystemMonotonicClock(() -> Instant.now().plus(recorderAhead), System::nanoTime),
+                        new CounterClock(() -> Instant.now().plus(recorderAhead), System::nanoTime),
                         UploadSpillBuffer.Limits.USUAL));
         recorder.proceed(
                 member,

@@ -35,8 +35,8 @@ import io.etcdaws.platform.config.Defaults;
 import io.etcdaws.platform.config.ReconcileSettings;
 import io.etcdaws.platform.config.ReconcileSettings.Mode;
 import io.etcdaws.platform.etcd.options.PeersFileSettings;
+import io.etcdaws.platform.os.CounterClock;
 import io.etcdaws.platform.os.MonotonicClock;
-import io.etcdaws.platform.os.SystemMonotonicClock;
 import io.etcdaws.platform.os.Threads;
 import io.etcdaws.simulation.Guard;
 import io.etcdaws.simulation.LocalReadFault;
@@ -160,7 +160,7 @@ public final class Program {
         this.roundBegan = startedAt;
         this.random = new SplittableRandom(world.random.nextLong());
         this.process = new VirtualTime.Stoppable(() -> machine.wallAhead);
-        this.clock = new SystemMonotonicClock(() -> world.time.wallClock(process), world.actors.fibers::nanoTime);
+        this.clock = new CounterClock(() -> world.time.wallClock(process), world.actors.fibers::nanoTime);
         CompletableFuture<RunResult> outcome = new CompletableFuture<>();
         this.jobPorts = new JobPorts(world, this, clock);
         Behavior<?> behavior = switch (mode) {

@@ -17,11 +17,11 @@ import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.aws.AwsCallException;
 import io.etcdaws.platform.cli.CommandSession;
 import io.etcdaws.platform.cli.CommonOptions;
+import io.etcdaws.platform.os.Stopwatch;
 import io.etcdaws.platform.os.Threads;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.function.Supplier;
 
 /**
  * Refuses options that could form a cluster without TLS by accident, because TLS cannot be added later. A node for an existing cluster
@@ -49,10 +49,10 @@ record TlsChoiceCheck(SetupHost host, SetupOptions options, TakeOverCluster.Open
         boolean waits = options.starts() && !session.invocation().has(CommonOptions.DRY_RUN);
         boolean isUserData = FailedFirstBootRules.isUserData(
                 host.machine().read("/proc/self/cgroup").orElse(""));
-        Supplier<Duration> waited = Threads.stopwatch();
+        Stopwatch waited = Threads.stopwatch();
         String told = "";
         for (Optional<String> doubt = doubtAbout(cluster); doubt.isPresent(); doubt = doubtAbout(cluster)) {
-            if (!waits || (!isUserData && waited.get().compareTo(PATIENCE) >= 0)) {
+            if (!waits || (!isUserData && waited.hasReached(PATIENCE))) {
                 throw refusal(UNKNOWN + doubt.get());
             }
             if (!doubt.get().equals(told)) {

@@ -7,16 +7,12 @@ import java.time.InstantSource;
 import java.util.function.LongSupplier;
 
 /** Reads the monotonic time from a counter such as {@link System#nanoTime()}. Its origin is the time at which it is created. */
-public final class SystemMonotonicClock implements MonotonicClock {
-    /** A real process uses only this clock, so that all its readings can be compared. */
-    public static final MonotonicClock OF_PROCESS =
-            new SystemMonotonicClock(Threads.REAL::wallClock, Threads.REAL::nanoTime);
-
+public final class CounterClock implements MonotonicClock {
     private final InstantSource wall;
     private final LongSupplier nanos;
     private final long startNanos;
 
-    public SystemMonotonicClock(InstantSource wall, LongSupplier nanos) {
+    public CounterClock(InstantSource wall, LongSupplier nanos) {
         this.wall = wall;
         this.nanos = nanos;
         this.startNanos = nanos.getAsLong();
