@@ -4,13 +4,13 @@ import static java.util.Optional.empty;
 
 import io.etcdaws.backup.rules.RecordingHealth;
 import io.etcdaws.backup.rules.RestorableRanges;
+import io.etcdaws.membership.observe.EarlierBackupSource;
 import io.etcdaws.model.ActionResults;
 import io.etcdaws.model.ClusterFinder;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.DecisionPolicy.JoinAs;
 import io.etcdaws.model.DecisionPolicy.Role;
-import io.etcdaws.model.EarlierBackup;
 import io.etcdaws.model.FoundClusters;
 import io.etcdaws.model.GroupStability;
 import io.etcdaws.model.LastSnapshotState;
@@ -207,7 +207,7 @@ public final class Samples {
             ObservedHistory history,
             ReconcilerProcessFacts process) {
         FoundClusters found = ClusterFinder.find(group, self, peers);
-        return new Observation(at, self, group, peers, found, files, EarlierBackup.UNREAD, history, process);
+        return new Observation(at, self, group, peers, found, files, EarlierBackupSource.NOT_READ, history, process);
     }
 
     /** The history of a process that waits for nothing. */

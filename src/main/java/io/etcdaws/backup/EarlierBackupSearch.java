@@ -6,10 +6,12 @@ import io.etcdaws.backup.store.DirectoryStore;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.backup.store.SnapshotStoreFactory;
 import io.etcdaws.membership.observe.EarlierBackupSource;
-import io.etcdaws.model.EarlierBackup;
 import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.aws.LocalNode;
+import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.read.ReadResult;
+import io.etcdaws.model.read.ReadResult.Unreadable;
 import io.etcdaws.platform.config.Settings;
 import io.etcdaws.platform.files.FileErrors;
 import io.etcdaws.platform.files.MountCheck;
@@ -35,31 +37,29 @@ public record EarlierBackupSearch(Function<LocalNode, SnapshotStore> opener, Dur
     }
 
     @Override
-    public CompletionStage<EarlierBackup> find(LocalNode self, ScalingGroup group) {
+    public CompletionStage<ReadResult<ClusterId>> find(LocalNode self, ScalingGroup group) {
         return Threads.start("earlier-backup", () -> read(self, group)).result();
     }
 
     /** Blocks. */
-    public EarlierBackup read(LocalNode self, ScalingGroup group) {
+    public ReadResult<ClusterId> read(LocalNode self, ScalingGroup group) {
         String late = "the store did not answer within " + ObservationText.duration(limit);
         try {
             return Threads.within("list-backup", limit, late, () -> list(self, group));
         } catch (IOException e) {
-            return EarlierBackup.unreadable(FileErrors.describe(e));
+            return new Unreadable<>(FileErrors.describe(e));
         }
     }
 
-    private EarlierBackup list(LocalNode self, ScalingGroup group) throws IOException {
+    private ReadResult<ClusterId> list(LocalNode self, ScalingGroup group) throws IOException {
         try (SnapshotStore store = opener.apply(self)) {
             if (store instanceof DirectoryStore directory) {
                 MountCheck.requireMounted(directory.root());
             }
-            return new GroupBackupLocation(store, group.name())
+            return ReadResult.of(new GroupBackupLocation(store, group.name())
                     .ownedBy(BackupOwnershipRules.of(group))
                     .snapshots()
-                    .latestCluster()
-                    .map(EarlierBackup::of)
-                    .orElse(EarlierBackup.NONE);
+                    .latestCluster());
         }
     }
 }

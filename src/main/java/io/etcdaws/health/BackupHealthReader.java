@@ -96,7 +96,7 @@ public record BackupHealthReader(
                 drilled.map(snapshots.drillNotes()::drilledAt),
                 drilled,
                 // A group that waits for this backup has no new cluster yet.
-                seen.earlierBackup().cluster().isPresent()
+                seen.earlierBackup().ifKnown().isPresent()
                         ? Optional.empty()
                         : new BackupInventoryBuilder(new BackupReader(snapshots))
                                 .orphaned(serving.or(seen.dataDirectory()::cluster), seen.tag(), now),

@@ -108,7 +108,8 @@ public record HealthCollector(
     private static Observation withEarlierBackup(Observation seen, CommandSession session) {
         Settings settings = session.settings();
         return FormClusterRules.needsBackup(seen.group(), seen.peers(), seen.self(), settings.policy())
-                ? seen.with(EarlierBackupSearch.of(settings, session.system()).read(seen.self(), seen.group()))
+                ? seen.withEarlierBackup(
+                        EarlierBackupSearch.of(settings, session.system()).read(seen.self(), seen.group()))
                 : seen;
     }
 

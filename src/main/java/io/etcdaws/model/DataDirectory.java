@@ -5,6 +5,10 @@ import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.model.etcd.PeerUrl;
+import io.etcdaws.model.read.ReadResult;
+import io.etcdaws.model.read.ReadResult.Absent;
+import io.etcdaws.model.read.ReadResult.Known;
+import io.etcdaws.model.read.ReadResult.Unreadable;
 import io.etcdaws.model.tag.ReplaceableRevisionLimit;
 import java.util.List;
 import java.util.Optional;
@@ -15,8 +19,7 @@ import java.util.OptionalLong;
  *
  * @param content whether there is any
  * @param identity the member that the data belongs to; empty if it cannot be read
- * @param writtenOn the instance on which etcd last used this data; empty if no note says so
- * @param unreadableNote what is wrong with that note, if there is one and it cannot be read
+ * @param ownerNote the instance on which etcd last used this data, by the {@link DataOwnerNote}
  * @param revision the highest one here of the cluster that a restore replaces; empty without a {@link ReplaceableRevisionLimit}, or while etcd runs
  * @param differs whether a note in the data says that it differed from that of a majority at the last verdict
  * @param peerUrls of its member, by the peers file or else by the database; empty if they cannot be read
@@ -24,8 +27,7 @@ import java.util.OptionalLong;
 public record DataDirectory(
         Content content,
         Optional<Identity> identity,
-        Optional<InstanceId> writtenOn,
-        Optional<String> unreadableNote,
+        ReadResult<InstanceId> ownerNote,
         StoppedEtcdExamination examination,
         OptionalLong revision,
         boolean differs,
@@ -53,20 +55,18 @@ public record DataDirectory(
     /** The ids at the start of every write-ahead log. They stay the same until the member is removed. */
     public record Identity(MemberId member, ClusterId cluster) {}
 
-    public static final DataDirectory EMPTY = new DataDirectory(Content.EMPTY, Optional.empty(), Optional.empty());
+    public static final DataDirectory EMPTY = new DataDirectory(Content.EMPTY, Optional.empty());
 
-    public static final DataDirectory UNKNOWN = new DataDirectory(Content.UNKNOWN, Optional.empty(), Optional.empty());
+    public static final DataDirectory UNKNOWN = new DataDirectory(Content.UNKNOWN, Optional.empty());
 
     /** Data with unreadable ids. */
-    public static final DataDirectory UNIDENTIFIED =
-            new DataDirectory(Content.HOLDS_DATA, Optional.empty(), Optional.empty());
+    public static final DataDirectory UNIDENTIFIED = new DataDirectory(Content.HOLDS_DATA, Optional.empty());
 
-    public DataDirectory(Content content, Optional<Identity> identity, Optional<InstanceId> writtenOn) {
+    public DataDirectory(Content content, Optional<Identity> identity) {
         this(
                 content,
                 identity,
-                writtenOn,
-                Optional.empty(),
+                new Absent<>(),
                 StoppedEtcdExamination.NONE,
                 OptionalLong.empty(),
                 false,
@@ -75,58 +75,39 @@ public record DataDirectory(
     }
 
     public static DataDirectory of(MemberId member, ClusterId cluster) {
-        return new DataDirectory(Content.HOLDS_DATA, Optional.of(new Identity(member, cluster)), Optional.empty());
+        return new DataDirectory(Content.HOLDS_DATA, Optional.of(new Identity(member, cluster)));
     }
 
     public DataDirectory writtenOn(InstanceId instance) {
-        return new DataDirectory(
-                content,
-                identity,
-                Optional.of(instance),
-                Optional.empty(),
-                examination,
-                revision,
-                differs,
-                peerUrls,
-                restoreProcess);
+        return with(new Known<>(instance));
     }
 
     public DataDirectory withUnreadableNote(String problem) {
-        return new DataDirectory(
-                content,
-                identity,
-                Optional.empty(),
-                Optional.of(problem),
-                examination,
-                revision,
-                differs,
-                peerUrls,
-                restoreProcess);
+        return with(new Unreadable<>(problem));
+    }
+
+    private DataDirectory with(ReadResult<InstanceId> note) {
+        return new DataDirectory(content, identity, note, examination, revision, differs, peerUrls, restoreProcess);
     }
 
     public DataDirectory with(StoppedEtcdExamination found) {
-        return new DataDirectory(
-                content, identity, writtenOn, unreadableNote, found, revision, differs, peerUrls, restoreProcess);
+        return new DataDirectory(content, identity, ownerNote, found, revision, differs, peerUrls, restoreProcess);
     }
 
     public DataDirectory with(RestoreProcess found) {
-        return new DataDirectory(
-                content, identity, writtenOn, unreadableNote, examination, revision, differs, peerUrls, found);
+        return new DataDirectory(content, identity, ownerNote, examination, revision, differs, peerUrls, found);
     }
 
     public DataDirectory atRevision(OptionalLong read) {
-        return new DataDirectory(
-                content, identity, writtenOn, unreadableNote, examination, read, differs, peerUrls, restoreProcess);
+        return new DataDirectory(content, identity, ownerNote, examination, read, differs, peerUrls, restoreProcess);
     }
 
     public DataDirectory differing(boolean noted) {
-        return new DataDirectory(
-                content, identity, writtenOn, unreadableNote, examination, revision, noted, peerUrls, restoreProcess);
+        return new DataDirectory(content, identity, ownerNote, examination, revision, noted, peerUrls, restoreProcess);
     }
 
     public DataDirectory withPeerUrls(List<PeerUrl> urls) {
-        return new DataDirectory(
-                content, identity, writtenOn, unreadableNote, examination, revision, differs, urls, restoreProcess);
+        return new DataDirectory(content, identity, ownerNote, examination, revision, differs, urls, restoreProcess);
     }
 
     /** The proof that this data is bad. A proof about other data, which was here before, does not count. */
@@ -151,9 +132,14 @@ public record DataDirectory(
         return content == Content.UNKNOWN;
     }
 
+    /** The instance that the note names; empty if no readable note is about this data. */
+    public Optional<InstanceId> writtenOn() {
+        return ownerNote.ifKnown();
+    }
+
     /** The instance from which this data was copied, if it is not this one's. */
     public Optional<InstanceId> copiedFrom(InstanceId self) {
-        return holdsData() ? writtenOn.filter(instance -> !instance.equals(self)) : Optional.empty();
+        return holdsData() ? writtenOn().filter(instance -> !instance.equals(self)) : Optional.empty();
     }
 
     public Optional<ClusterId> cluster() {

@@ -14,6 +14,7 @@ import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.LocalEtcdEvidence;
 import io.etcdaws.model.etcd.Member;
+import io.etcdaws.model.read.ReadResult;
 import io.etcdaws.model.tag.AutomaticRecoveryRecord;
 import io.etcdaws.model.tag.OperatorPause;
 import io.etcdaws.model.time.MonotonicTime;
@@ -33,7 +34,8 @@ import java.util.stream.Stream;
  *
  * @param now says when the last answer arrived
  * @param peers holds what a probe saw at each address
- * @param earlierBackup is only read if it can keep a cluster from forming
+ * @param earlierBackup the latest cluster in the backup of a group without a tag. A group that is created again has lost its tag, but not its
+ *     backup. It is only read if it can keep a cluster from forming
  * @param clusters follows from the group and the peers. It is kept, because many rules and jobs ask for it
  */
 public record Observation(
@@ -43,7 +45,7 @@ public record Observation(
         Map<HostAddress, PeerState> peers,
         FoundClusters clusters,
         ObservedFiles files,
-        EarlierBackup earlierBackup,
+        ReadResult<ClusterId> earlierBackup,
         ObservedHistory history,
         ReconcilerProcessFacts process) {
     /** At most this much time may pass between a scan of the group and the start of an etcd that forms a cluster. */
@@ -96,7 +98,7 @@ public record Observation(
         return new Observation(now, self, group, peers, clusters, read, earlierBackup, history, process);
     }
 
-    public Observation with(EarlierBackup found) {
+    public Observation withEarlierBackup(ReadResult<ClusterId> found) {
         return new Observation(now, self, group, peers, clusters, files, found, history, process);
     }
 
@@ -279,7 +281,7 @@ public record Observation(
     /** Returns the member id of this node, from its data or else from the etcd at its address. Data that may be a copy does not count. */
     public Optional<DataDirectory.Identity> identity() {
         boolean mayBeCopy = dataDirectory().copiedFrom(self.id()).isPresent()
-                || dataDirectory().unreadableNote().isPresent();
+                || dataDirectory().ownerNote().whyUnreadable().isPresent();
         Optional<DataDirectory.Identity> ofData =
                 mayBeCopy ? Optional.empty() : dataDirectory().identity();
         return ofData.or(() -> ownEtcd() instanceof Serving serving

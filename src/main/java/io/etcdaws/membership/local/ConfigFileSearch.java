@@ -65,6 +65,7 @@ final class ConfigFileSearch {
         Optional<EtcdCommand> given = data.commandOfEtcd();
         if (given.isEmpty()) {
             return note.read(text -> text.lines().toList().getFirst())
+                    .ifKnown()
                     .filter(line -> line.startsWith(prefix))
                     .map(line -> new EtcdConfigFile(line.substring(prefix.length()), Source.STOPPED_PROCESS, first));
         }

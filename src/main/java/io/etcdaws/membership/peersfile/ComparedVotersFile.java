@@ -23,14 +23,16 @@ public final class ComparedVotersFile implements ComparedVotersStore {
 
     @Override
     public Optional<LastComparedVoters> read() {
-        return file.read(text -> {
-            String[] words = text.strip().split("\\s+", 5);
-            boolean hasSide = words.length > 3 && words[3].startsWith(SIDE);
-            return new LastComparedVoters(
-                    new Identity(MemberId.parseHex(words[1]), ClusterId.parseHex(words[0])),
-                    parse(words[2]),
-                    hasSide ? parse(words[3].substring(SIDE.length())) : Set.of());
-        });
+        return file.read(ComparedVotersFile::parseLine).ifKnown();
+    }
+
+    private static LastComparedVoters parseLine(String text) {
+        String[] words = text.strip().split("\\s+", 5);
+        boolean hasSide = words.length > 3 && words[3].startsWith(SIDE);
+        return new LastComparedVoters(
+                new Identity(MemberId.parseHex(words[1]), ClusterId.parseHex(words[0])),
+                parse(words[2]),
+                hasSide ? parse(words[3].substring(SIDE.length())) : Set.of());
     }
 
     @Override

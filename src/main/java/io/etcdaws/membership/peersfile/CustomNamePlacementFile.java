@@ -24,7 +24,7 @@ public final class CustomNamePlacementFile {
 
     /** Returns the stored placements. A file that cannot be read counts as empty, so it causes no removal of a member. */
     public CustomNamePlacements read() {
-        return file.read(CustomNamePlacementFile::parse).orElse(CustomNamePlacements.NONE);
+        return file.read(CustomNamePlacementFile::parse).ifKnown().orElse(CustomNamePlacements.NONE);
     }
 
     private static CustomNamePlacements parse(String text) {

@@ -4,11 +4,13 @@ import io.etcdaws.model.DataDirectory.Identity;
 import io.etcdaws.model.StoppedMemberData;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.MemberId;
+import io.etcdaws.model.read.ReadResult;
+import io.etcdaws.model.read.ReadResult.Absent;
+import io.etcdaws.model.read.ReadResult.Known;
+import io.etcdaws.model.read.ReadResult.Unreadable;
 import io.etcdaws.platform.datadir.DataFiles;
 import io.etcdaws.platform.files.DurableFiles;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -48,7 +50,7 @@ public final class HighestLogIndexFile implements HighestLogIndexStore {
         long entry = stopped.noted().map(StoppedMemberData.Noted::entry).orElse(0L);
         boolean moved = stopped.noted().flatMap(StoppedMemberData.Noted::doubt).isPresent();
         Line line = new Line(stopped.of(), moved ? Math.max(entry, stopped.logged() + 1) : entry, volumeToNote());
-        if ((moved || line.volume.isPresent()) && !line().equals(Optional.of(line))) {
+        if ((moved || line.volume.isPresent()) && !line().equals(new Known<>(line))) {
             write(line);
         }
     }
@@ -67,7 +69,7 @@ public final class HighestLogIndexFile implements HighestLogIndexStore {
         try {
             return data.volume();
         } catch (IOException _) {
-            return line().flatMap(Line::volume);
+            return line().ifKnown().flatMap(Line::volume);
         }
     }
 
@@ -92,26 +94,23 @@ public final class HighestLogIndexFile implements HighestLogIndexStore {
      * @param isNext whether etcd has created the member since the last start that one-shot mode has allowed
      */
     public Optional<StoppedMemberData.Noted> read(Identity of, boolean isNext) {
-        Optional<Line> line = line();
-        if (line.isEmpty() && Files.exists(file.path(), LinkOption.NOFOLLOW_LINKS)) {
-            return Optional.of(new StoppedMemberData.Noted(
-                    0,
-                    Optional.of("the note of its last entry cannot be read"),
-                    file.path().toString()));
-        }
-        return line.filter(it -> it.of.equals(of) || (isNext && it.of.equals(NEXT)))
-                .map(it -> new StoppedMemberData.Noted(
-                        it.entry,
-                        it.volume.flatMap(this::findDoubt),
-                        file.path().toString()));
+        String name = file.path().toString();
+        return switch (line().filter(it -> it.of.equals(of) || (isNext && it.of.equals(NEXT)))) {
+            case Known(Line(var _, var entry, var volume)) ->
+                Optional.of(new StoppedMemberData.Noted(entry, volume.flatMap(this::findDoubt), name));
+            case Absent() -> Optional.empty();
+            case Unreadable<?> _ ->
+                Optional.of(
+                        new StoppedMemberData.Noted(0, Optional.of("the note of its last entry cannot be read"), name));
+        };
     }
 
     /** Returns the member that the file is about, or empty if the file is missing or cannot be read. */
     public Optional<Identity> member() {
-        return line().map(Line::of).filter(of -> !of.equals(NEXT));
+        return line().ifKnown().map(Line::of).filter(of -> !of.equals(NEXT));
     }
 
-    private Optional<Line> line() {
+    private ReadResult<Line> line() {
         return file.read(text -> {
             String[] words = text.strip().split("\\s+", 5);
             return new Line(

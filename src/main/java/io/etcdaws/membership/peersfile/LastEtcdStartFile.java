@@ -18,15 +18,17 @@ public record LastEtcdStartFile(String member, long logged, long stamp, Optional
 
     /** Returns the record of the last start, or empty if its file is missing or cannot be read. */
     public static Optional<LastEtcdStartFile> read(Path peersFile) {
-        return NoteFile.beside(peersFile, ENDING).read(text -> {
-            String[] data = text.lines().toList().getFirst().split(" ", -1);
-            Optional<TrialStartResult> trial = text.lines()
-                    .skip(1)
-                    .findFirst()
-                    .map(line -> line.split(" ", 3))
-                    .map(words -> new TrialStartResult(TrialStartResult.Outcome.valueOf(words[0]), words[1], words[2]));
-            return new LastEtcdStartFile(data[0], Long.parseLong(data[1]), Long.parseLong(data[2]), trial);
-        });
+        return NoteFile.beside(peersFile, ENDING).read(LastEtcdStartFile::parse).ifKnown();
+    }
+
+    private static LastEtcdStartFile parse(String text) {
+        String[] data = text.lines().toList().getFirst().split(" ", -1);
+        Optional<TrialStartResult> trial = text.lines()
+                .skip(1)
+                .findFirst()
+                .map(line -> line.split(" ", 3))
+                .map(words -> new TrialStartResult(TrialStartResult.Outcome.valueOf(words[0]), words[1], words[2]));
+        return new LastEtcdStartFile(data[0], Long.parseLong(data[1]), Long.parseLong(data[2]), trial);
     }
 
     public void write(Path peersFile) throws IOException {

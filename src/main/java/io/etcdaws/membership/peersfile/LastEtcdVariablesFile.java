@@ -25,6 +25,7 @@ public record LastEtcdVariablesFile(Path peersFile) {
     public Map<String, String> read() {
         Map<String, String> variables = new TreeMap<>();
         file().read(String::lines)
+                .ifKnown()
                 .orElse(Stream.empty())
                 .map(line -> line.split("=", 2))
                 .filter(parts -> parts.length == 2)

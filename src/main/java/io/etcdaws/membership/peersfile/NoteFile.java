@@ -1,14 +1,19 @@
 package io.etcdaws.membership.peersfile;
 
+import io.etcdaws.model.read.ReadResult;
+import io.etcdaws.model.read.ReadResult.Absent;
+import io.etcdaws.model.read.ReadResult.Known;
+import io.etcdaws.model.read.ReadResult.Unreadable;
 import io.etcdaws.platform.files.FileErrors;
+import io.etcdaws.platform.files.SizeLimitedReader;
 import io.etcdaws.platform.files.SymlinkSafeFile;
 import java.io.IOException;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.NoSuchElementException;
-import java.util.Optional;
 import java.util.function.Function;
 import org.slf4j.LoggerFactory;
 
@@ -22,16 +27,16 @@ public record NoteFile(Path path) {
         return new NoteFile(EtcdStartLock.beside(peersFile, ending));
     }
 
-    /** Returns empty if the file is missing or cannot be read, or if the parser fails. The owner of each note says what that means. */
-    public <T> Optional<T> read(Function<String, T> parser) {
+    /** Reads the note. It is unreadable if the parser fails, too. The owner of each note says what follows from that. */
+    public <T> ReadResult<T> read(Function<String, T> parser) {
         try {
-            return new SymlinkSafeFile(path).read().map(parser);
-        } catch (IOException
-                | IllegalArgumentException
-                | IndexOutOfBoundsException
-                | NoSuchElementException
-                | DateTimeException _) {
-            return Optional.empty();
+            return new Known<>(parser.apply(new SymlinkSafeFile(path).readText(SizeLimitedReader.MIB)));
+        } catch (NoSuchFileException _) {
+            return new Absent<>();
+        } catch (IOException e) {
+            return new Unreadable<>(FileErrors.describe(e));
+        } catch (IllegalArgumentException | IndexOutOfBoundsException | NoSuchElementException | DateTimeException _) {
+            return new Unreadable<>(path + " has an unknown format");
         }
     }
 

@@ -37,6 +37,7 @@ public final class RebuildHistory {
 
     private List<String> recentExcept(MemberId member, Instant now) {
         return file.read(String::lines)
+                .ifKnown()
                 .orElse(Stream.empty())
                 .filter(line -> !line.startsWith(member + " ") && isRecent(line, now))
                 .toList();

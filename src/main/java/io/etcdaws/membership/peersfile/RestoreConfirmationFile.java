@@ -1,6 +1,9 @@
 package io.etcdaws.membership.peersfile;
 
 import io.etcdaws.model.StoppedEtcdExamination;
+import io.etcdaws.model.read.ReadResult.Absent;
+import io.etcdaws.model.read.ReadResult.Known;
+import io.etcdaws.model.read.ReadResult.Unreadable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -16,8 +19,15 @@ public final class RestoreConfirmationFile {
 
     /** Returns whether this node has confirmed a restore recently. If the file cannot be read, the time of its last change counts. */
     public boolean isRecent(Instant now) {
-        Instant at = file.read(text -> Instant.parse(text.split("\\s", 2)[0]))
-                .orElseGet(() -> Instant.ofEpochMilli(file.path().toFile().lastModified()));
+        return switch (file.read(text -> Instant.parse(text.split("\\s", 2)[0]))) {
+            case Known(var at) -> isRecent(at, now);
+            case Absent() -> false;
+            case Unreadable<?> _ ->
+                isRecent(Instant.ofEpochMilli(file.path().toFile().lastModified()), now);
+        };
+    }
+
+    private static boolean isRecent(Instant at, Instant now) {
         return NoteFile.isWithin(StoppedEtcdExamination.CONFIRMATION_COUNTS_FOR, at, now);
     }
 

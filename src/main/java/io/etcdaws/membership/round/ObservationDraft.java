@@ -6,7 +6,6 @@ import io.etcdaws.membership.rules.lifecycle.VanishedInstancesRules;
 import io.etcdaws.model.ClusterFinder;
 import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.DecisionPolicy.Role;
-import io.etcdaws.model.EarlierBackup;
 import io.etcdaws.model.FoundClusters;
 import io.etcdaws.model.MemberRecord;
 import io.etcdaws.model.ObservedFiles;
@@ -21,10 +20,12 @@ import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.InstanceSighting;
 import io.etcdaws.model.aws.InstanceState;
 import io.etcdaws.model.aws.LocalNode;
+import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.EtcdEndpoint;
 import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
+import io.etcdaws.model.read.ReadResult;
 import io.etcdaws.model.tag.OperatorPause;
 import io.etcdaws.model.time.MonotonicTime;
 import io.etcdaws.platform.aws.GroupSource;
@@ -137,7 +138,8 @@ record ObservationDraft(
         return known != null && known.lastRead().isAfter(time);
     }
 
-    Finished finish(MonotonicTime now, LocalFiles.Contents files, EarlierBackup backup, Optional<OperatorPause> pause) {
+    Finished finish(
+            MonotonicTime now, LocalFiles.Contents files, ReadResult<ClusterId> backup, Optional<OperatorPause> pause) {
         FoundClusters found = ClusterFinder.find(group, self, peers);
         GroupObservationHistory learned = learn(found, now);
         ObservedFiles read = files.observed(files.peersFileOf(self));

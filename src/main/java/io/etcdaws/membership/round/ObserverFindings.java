@@ -1,7 +1,6 @@
 package io.etcdaws.membership.round;
 
 import io.etcdaws.model.ActionResults;
-import io.etcdaws.model.EarlierBackup;
 import io.etcdaws.model.FoundClusters;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.ObservedFiles;
@@ -13,7 +12,9 @@ import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.LifecycleState;
 import io.etcdaws.model.aws.LocalNode;
+import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.HostAddress;
+import io.etcdaws.model.read.ReadResult;
 import io.etcdaws.model.time.MonotonicTime;
 import java.util.Map;
 import java.util.Optional;
@@ -26,7 +27,7 @@ record ObserverFindings(
         Map<HostAddress, PeerState> peers,
         FoundClusters clusters,
         ObservedFiles files,
-        EarlierBackup earlierBackup,
+        ReadResult<ClusterId> earlierBackup,
         ObservedHistory history) {
     Optional<LifecycleState> lifecycle() {
         return group.find(self.id()).flatMap(Instance::lifecycle);

@@ -1,5 +1,6 @@
 package io.etcdaws.membership.round;
 
+import io.etcdaws.membership.observe.EarlierBackupSource;
 import io.etcdaws.membership.observe.GroupScanner;
 import io.etcdaws.membership.observe.GroupScanner.Depth;
 import io.etcdaws.membership.observe.MetadataReader;
@@ -16,13 +17,15 @@ import io.etcdaws.membership.rules.start.StartFacts;
 import io.etcdaws.membership.rules.start.StartFacts.Stage;
 import io.etcdaws.membership.rules.start.StartVerdict.Need;
 import io.etcdaws.model.DecisionPolicy.Role;
-import io.etcdaws.model.EarlierBackup;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.LocalNode;
+import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.EtcdEndpoint;
 import io.etcdaws.model.etcd.HostAddress;
+import io.etcdaws.model.read.ReadResult;
+import io.etcdaws.model.read.ReadResult.Unreadable;
 import io.etcdaws.model.tag.OperatorPause;
 import io.etcdaws.model.time.MonotonicTime;
 import io.etcdaws.platform.ExitCode;
@@ -153,9 +156,10 @@ final class RoundObserver extends AbstractBehavior<RoundObserver.Command> {
 
     private record LookedUp(PeersScanned round, LookUps asked, GroupScanner.LookUpReply reply) implements Command {}
 
-    private record BackupRead(PeersScanned round, EarlierBackup backup) implements Command {}
+    private record BackupRead(PeersScanned round, ReadResult<ClusterId> backup) implements Command {}
 
-    private record FilesReadAgain(PeersScanned round, EarlierBackup backup, Contents files) implements Command {}
+    private record FilesReadAgain(PeersScanned round, ReadResult<ClusterId> backup, Contents files)
+            implements Command {}
 
     private record FilesFailed(Throwable failure) implements Command {}
 
@@ -434,24 +438,24 @@ final class RoundObserver extends AbstractBehavior<RoundObserver.Command> {
     private Behavior<Command> searchBackup(PeersScanned round) {
         ObservationDraft draft = round.draft();
         if (!FormClusterRules.needsBackup(draft.group(), draft.peers(), draft.self(), ports.policy())) {
-            return readFilesAgain(round, EarlierBackup.UNREAD);
+            return readFilesAgain(round, EarlierBackupSource.NOT_READ);
         }
         progress.waitingFor(FirstDecisionBlocker.BACKUP);
         getContext()
                 .pipeToSelf(
                         ports.sources().backup().find(draft.self(), draft.group()),
                         (found, why) -> new BackupRead(
-                                round, why == null ? found : EarlierBackup.unreadable(FileErrors.describe(why))));
+                                round, why == null ? found : new Unreadable<>(FileErrors.describe(why))));
         return this;
     }
 
-    private Behavior<Command> readFilesAgain(PeersScanned round, EarlierBackup backup) {
+    private Behavior<Command> readFilesAgain(PeersScanned round, ReadResult<ClusterId> backup) {
         progress.waitingFor(FirstDecisionBlocker.DISK);
         ScalingGroup group = round.draft().group();
         return onDisk(() -> new FilesReadAgain(round, backup, new LocalFilesReader(ports).readAfterProbes(group)));
     }
 
-    private Behavior<Command> finish(PeersScanned round, EarlierBackup backup, Contents files) {
+    private Behavior<Command> finish(PeersScanned round, ReadResult<ClusterId> backup, Contents files) {
         ObservationDraft draft = round.draft();
         MonotonicTime now = ports.now();
         unlistedSince = Optional.empty();

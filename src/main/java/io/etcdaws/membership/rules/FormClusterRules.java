@@ -14,7 +14,6 @@ import io.etcdaws.membership.rules.lifecycle.JoinEligibilityRules;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.DecisionPolicy;
-import io.etcdaws.model.EarlierBackup;
 import io.etcdaws.model.GroupStability;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.ObservationText;
@@ -40,6 +39,9 @@ import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.InitialCluster;
 import io.etcdaws.model.etcd.InitialCluster.Entry;
 import io.etcdaws.model.etcd.Member;
+import io.etcdaws.model.read.ReadResult.Absent;
+import io.etcdaws.model.read.ReadResult.Known;
+import io.etcdaws.model.read.ReadResult.Unreadable;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -234,22 +236,20 @@ public record FormClusterRules(Observation observation, DecisionPolicy policy) {
         if (!policy.bootstrap().waitsIfBackupExists() || observation.tag().isPresent()) {
             return Optional.empty();
         }
-        EarlierBackup backup = observation.earlierBackup();
-        if (backup.failure().isPresent()) {
-            return Optional.of(Wait.untilSafe(
-                    "the group's backup to be readable",
-                    "let this node read snapshot.location. If the group has never had a cluster, you can also turn bootstrap.wait-if-backup-exists off",
-                    RULE.because("the group's backup may have an earlier cluster ("
-                            + backup.failure().get() + ")")));
-        }
-        return backup.cluster()
-                .map(ClusterId::toString)
-                .filter(id -> !policy.givesUp(id))
-                .map(id -> awaitMember(
-                        id,
+        return switch (observation.earlierBackup().filter(id -> !policy.givesUp(id.toString()))) {
+            case Known(var id) ->
+                Optional.of(awaitMember(
+                        id.toString(),
                         RULE.because(
                                 "the group's backup has the earlier cluster " + id,
                                 "the group has no tag, and bootstrap.wait-if-backup-exists is on")));
+            case Absent() -> Optional.empty();
+            case Unreadable(var why) ->
+                Optional.of(Wait.untilSafe(
+                        "the group's backup to be readable",
+                        "let this node read snapshot.location. If the group has never had a cluster, you can also turn bootstrap.wait-if-backup-exists off",
+                        RULE.because("the group's backup may have an earlier cluster (" + why + ")")));
+        };
     }
 
     /**

@@ -116,8 +116,7 @@ public final class EtcdData implements RestoreTargetData {
 
     private Inspection found(Content content, Optional<Identity> identity) {
         return new Inspection(
-                withNote(new DataDirectory(content, identity, Optional.empty()))
-                        .differing(new DataDifferenceNote(member).exists()),
+                withNote(new DataDirectory(content, identity)).differing(new DataDifferenceNote(member).exists()),
                 Optional.empty());
     }
 
@@ -207,7 +206,8 @@ public final class EtcdData implements RestoreTargetData {
             String note = DataOwnerNote.text(instance, identity) + "\n";
             DataDirectory data = identity.map(ids -> DataDirectory.of(ids.member(), ids.cluster()))
                     .orElse(DataDirectory.UNIDENTIFIED);
-            if (!note.equals(readNote()) && withNote(data).unreadableNote().isEmpty()) {
+            if (!note.equals(readNote())
+                    && withNote(data).ownerNote().whyUnreadable().isEmpty()) {
                 // Like the peers file, it must never be incomplete, and be readable for etcd's user if root writes it.
                 new SymlinkSafeFile(path.resolve(DataOwnerNote.FILE)).replace(note);
             }

@@ -23,6 +23,8 @@ import io.etcdaws.model.Observation;
 import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.SnapshotId;
+import io.etcdaws.model.read.ReadResult.Absent;
+import io.etcdaws.model.read.ReadResult.Known;
 import io.etcdaws.model.tag.BackupLocationsTag;
 import io.etcdaws.model.tag.FoundersTag;
 import io.etcdaws.platform.CommandFailedException;
@@ -87,9 +89,8 @@ class SharedLocationTest {
 
         assertEquals(Optional.empty(), latest(of("main")));
         assertFalse(of("main").group().exists());
-        assertEquals(Optional.empty(), search.read(Samples.SELF, group("main")).cluster());
-        assertEquals(
-                Optional.of(EVENTS), search.read(Samples.SELF, group("events")).cluster());
+        assertEquals(new Absent<>(), search.read(Samples.SELF, group("main")));
+        assertEquals(new Known<>(EVENTS), search.read(Samples.SELF, group("events")));
     }
 
     @ParameterizedTest

@@ -14,10 +14,10 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.Samples;
+import io.etcdaws.membership.observe.EarlierBackupSource;
 import io.etcdaws.membership.round.ObservationDraft.LookUps;
 import io.etcdaws.membership.rules.Lines;
 import io.etcdaws.model.DecisionPolicy.Role;
-import io.etcdaws.model.EarlierBackup;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeerState.NotServing;
@@ -91,7 +91,7 @@ class ObservationDraftTest {
 
     private static Observation finish(ObservationDraft draft, MonotonicTime now) {
         return Findings.inFirstRound(
-                draft.finish(now, new FakeFiles().inspect(), EarlierBackup.UNREAD, Optional.empty())
+                draft.finish(now, new FakeFiles().inspect(), EarlierBackupSource.NOT_READ, Optional.empty())
                         .findings());
     }
 
@@ -138,7 +138,7 @@ class ObservationDraftTest {
             round = round.lookedUp(needed, new Instances(found, Map.of()), now);
         }
         ObservationDraft.Finished finished =
-                round.finish(now, new FakeFiles().inspect(), EarlierBackup.UNREAD, Optional.empty());
+                round.finish(now, new FakeFiles().inspect(), EarlierBackupSource.NOT_READ, Optional.empty());
         Observation seen = Findings.inFirstRound(finished.findings());
         history = finished.history().with(finished.history().placements().after(seen));
         return seen;

@@ -165,7 +165,7 @@ public final class Lines {
                 words(line, 1, 9, "<empty, unknown, holds-data or member ID of CLUSTER> [written-on INSTANCE]");
         DataDirectory data = switch (words.get(0)) {
             case "holds-data" -> DataDirectory.UNIDENTIFIED;
-            case "without-log" -> new DataDirectory(Content.WITHOUT_LOG, Optional.empty(), Optional.empty());
+            case "without-log" -> new DataDirectory(Content.WITHOUT_LOG, Optional.empty());
             case "empty" -> DataDirectory.EMPTY;
             case "unknown" -> DataDirectory.UNKNOWN;
             case "member" -> DataDirectory.of(MemberId.parseDecimal(words.get(1)), ClusterId.parseHex(words.get(3)));

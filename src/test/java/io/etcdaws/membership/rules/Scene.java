@@ -3,6 +3,7 @@ package io.etcdaws.membership.rules;
 import static io.etcdaws.Samples.M0;
 
 import io.etcdaws.Samples;
+import io.etcdaws.membership.observe.EarlierBackupSource;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.initial.BootstrapIdCalculator;
 import io.etcdaws.model.ActionResults;
@@ -13,7 +14,6 @@ import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.DecisionPolicy.JoinAs;
 import io.etcdaws.model.DecisionPolicy.Periodic;
 import io.etcdaws.model.DecisionPolicy.Role;
-import io.etcdaws.model.EarlierBackup;
 import io.etcdaws.model.GroupStability;
 import io.etcdaws.model.LastSnapshotState;
 import io.etcdaws.model.MemberRecord;
@@ -50,6 +50,9 @@ import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.model.etcd.NextEtcdStart;
+import io.etcdaws.model.read.ReadResult;
+import io.etcdaws.model.read.ReadResult.Absent;
+import io.etcdaws.model.read.ReadResult.Known;
 import io.etcdaws.model.tag.OperatorPause;
 import io.etcdaws.model.time.MonotonicTime;
 import java.time.Duration;
@@ -95,7 +98,7 @@ public final class Scene {
     private JoinAs joinAs = JoinAs.AUTO;
     private Optional<String> givenUp = Optional.empty();
     private boolean waitsIfBackupExists = false;
-    private EarlierBackup backup = EarlierBackup.UNREAD;
+    private ReadResult<ClusterId> backup = EarlierBackupSource.NOT_READ;
     private boolean periodic = false;
     private boolean settled = false;
     private Optional<TerminationNotice> notice = Optional.empty();
@@ -148,8 +151,7 @@ public final class Scene {
             case "join-as" -> joinAs = Lines.choice(JoinAs.class, value);
             case "force-empty-cluster" -> givenUp = Optional.of(value);
             case "wait-if-backup-exists" -> waitsIfBackupExists = Boolean.parseBoolean(value);
-            case "backup" ->
-                backup = value.equals("none") ? EarlierBackup.NONE : EarlierBackup.of(ClusterId.parseHex(value));
+            case "backup" -> backup = value.equals("none") ? new Absent<>() : new Known<>(ClusterId.parseHex(value));
             case "notice" -> notice(Lines.choice(TerminationNotice.Kind.class, value));
             case "noticed-for" -> noticedAt = Lines.ago(value);
             case "transferred" -> transferred = Boolean.parseBoolean(value);
@@ -402,7 +404,7 @@ public final class Scene {
         DataDirectory directory = data.orElse(started ? DataDirectory.UNIDENTIFIED : DataDirectory.EMPTY);
         ObservedFiles files = new ObservedFiles(directory, peersFile, nextStart);
         return Samples.observation(M0, self, group, states, files, history(all, states), process(group))
-                .with(backup);
+                .withEarlierBackup(backup);
     }
 
     /** By default, a member that is unhealthy or makes no progress has been so for long enough to be given up. */

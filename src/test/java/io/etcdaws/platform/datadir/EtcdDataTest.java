@@ -145,7 +145,8 @@ final class EtcdDataTest {
 
         new EtcdData(directory, Origin.SETTING, Optional.empty()).claim(new InstanceId("i-0000000a"));
 
-        assertTrue(found(directory, true).unreadableNote().orElseThrow().startsWith("contains"));
+        assertTrue(
+                found(directory, true).ownerNote().whyUnreadable().orElseThrow().startsWith("contains"));
         assertEquals(text, Files.readString(note, ISO_8859_1));
     }
 
@@ -154,7 +155,8 @@ final class EtcdDataTest {
         writeLog(Samples.writeAheadLog(0));
         Files.createDirectory(directory.resolve("etcd-aws-instance"));
 
-        assertTrue(found(directory, true).unreadableNote().orElseThrow().startsWith("cannot be read"));
+        assertTrue(
+                found(directory, true).ownerNote().whyUnreadable().orElseThrow().startsWith("cannot be read"));
     }
 
     @ParameterizedTest
@@ -162,7 +164,7 @@ final class EtcdDataTest {
     void replacesANoteThatAPowerFailureHasLeftWithoutContent(int zeroBytes) throws IOException {
         writeLog(Samples.writeAheadLog(0));
         Path note = Files.write(directory.resolve("etcd-aws-instance"), new byte[zeroBytes]);
-        assertEquals(Optional.empty(), found(directory, true).unreadableNote());
+        assertEquals(Optional.empty(), found(directory, true).ownerNote().whyUnreadable());
 
         new EtcdData(directory, Origin.SETTING, Optional.empty()).claim(new InstanceId("i-0000000a"));
 

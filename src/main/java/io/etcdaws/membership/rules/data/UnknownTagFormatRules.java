@@ -67,7 +67,8 @@ public final class UnknownTagFormatRules {
     private static Optional<Refuse> ofNote(DataDirectory data) {
         String fix = "if a later version of etcd-aws wrote it, install that version. Otherwise delete the file "
                 + DataOwnerNote.FILE + ". If the disk is a copy, also move etcd's member directory away";
-        return data.unreadableNote()
+        return data.ownerNote()
+                .whyUnreadable()
                 .map(problem -> "the file " + DataOwnerNote.FILE + " in etcd's data directory " + problem
                         + ", so this version of etcd-aws cannot tell whether the data is a copy")
                 .map(why -> new Refuse(fix, RULE.because(why, ObservationText.ownData(data))));

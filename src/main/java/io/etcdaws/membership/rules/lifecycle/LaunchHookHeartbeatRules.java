@@ -76,7 +76,7 @@ public final class LaunchHookHeartbeatRules {
     private static boolean hasHadCluster(FoundClusters found, Observation seen) {
         return seen.tag().filter(tag -> !tag.forming()).isPresent()
                 || !found.ids().isEmpty()
-                || seen.earlierBackup().cluster().isPresent()
+                || seen.earlierBackup().ifKnown().isPresent()
                 || seen.history().clusterSeen().isPresent();
     }
 

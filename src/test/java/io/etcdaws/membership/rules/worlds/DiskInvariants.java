@@ -77,7 +77,8 @@ final class DiskInvariants {
     static List<String> brokenBy(Decision decision, World world) {
         DiskInvariants all = new DiskInvariants(world, decision);
         all.checkDataWithoutLog();
-        boolean unreadable = world.seen.dataDirectory().unreadableNote().isPresent();
+        boolean unreadable =
+                world.seen.dataDirectory().ownerNote().whyUnreadable().isPresent();
         all.require(
                 "exactly an unreadable note is refused as such",
                 unreadable == (all.rule == Rule.REFUSE_UNKNOWN_FORMAT && decision instanceof Refuse));
