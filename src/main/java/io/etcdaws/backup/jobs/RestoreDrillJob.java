@@ -1,5 +1,6 @@
 package io.etcdaws.backup.jobs;
 
+import io.etcdaws.model.time.Backoff;
 import io.etcdaws.backup.rules.BackupStatus;
 import io.etcdaws.backup.rules.DrillSchedule;
 import io.etcdaws.backup.rules.ExtraSnapshotRequest;
@@ -39,7 +40,7 @@ public record RestoreDrillJob(BackupJobDependencies dependencies) implements Bac
     private static final Logger log = LoggerFactory.getLogger(RestoreDrillJob.class);
 
     private static final Duration BETWEEN_ATTEMPTS = Duration.ofDays(1);
-    private static final Duration FIRST_PAUSE = Duration.ofMinutes(1);
+    private static final Backoff BEFORE_A_REPEAT = Backoff.doubling(Duration.ofMinutes(1), BETWEEN_ATTEMPTS);
     private static final Duration FOR_THE_REPLAY = Duration.ofMinutes(30);
 
     /**
@@ -67,7 +68,7 @@ public record RestoreDrillJob(BackupJobDependencies dependencies) implements Bac
         Repeat next(MonotonicTime now, boolean asksForSnapshot) {
             return new Repeat(
                     now,
-                    Collections.min(List.of(pause.multipliedBy(2), BETWEEN_ATTEMPTS)),
+                    BEFORE_A_REPEAT.next(pause),
                     asksForSnapshot
                             ? Optional.of(new ExtraSnapshotRequest(now, "a restore drill needs one", false))
                             : Optional.empty());
@@ -177,7 +178,7 @@ public record RestoreDrillJob(BackupJobDependencies dependencies) implements Bac
 
     private Repeat nextRepeat(State before, boolean repeated, boolean asksForSnapshot) {
         MonotonicTime now = dependencies.clock().now();
-        Repeat planned = before.repeat().orElse(new Repeat(now, FIRST_PAUSE, Optional.empty()));
+        Repeat planned = before.repeat().orElse(new Repeat(now, BEFORE_A_REPEAT.first(), Optional.empty()));
         return repeated
                 ? planned.next(now, asksForSnapshot)
                 : new Repeat(planned.since(), planned.pause(), Optional.empty());

@@ -1,5 +1,8 @@
 package io.etcdaws.backup.rules;
 
+import io.etcdaws.model.time.Backoff;
+import java.util.List;
+import java.util.Collections;
 import java.time.Duration;
 
 /**
@@ -15,24 +18,20 @@ public record SnapshotRetrySchedule(int reads, long bytes) {
     private static final Duration SHORTEST = Duration.ofSeconds(5);
     private static final Duration LONGEST_IF_SMALL = Duration.ofSeconds(15);
     private static final long WASTED_BYTES_PER_SECOND = 4_000_000;
-    private static final int MOST_DOUBLINGS = 20;
+    private static final int MOST_READS = 20;
 
     /** One more attempt reads the database. */
     public SnapshotRetrySchedule reading(long databaseBytes) {
-        return new SnapshotRetrySchedule(Math.min(reads + 1, MOST_DOUBLINGS), databaseBytes);
+        return new SnapshotRetrySchedule(Math.min(reads + 1, MOST_READS), databaseBytes);
     }
 
     public Duration afterFailure(Duration longest) {
         long affordable = Math.max(LONGEST_IF_SMALL.toSeconds(), bytes / WASTED_BYTES_PER_SECOND);
-        return shorter(Duration.ofSeconds(affordable), afterUselessSnapshot(longest));
+        return Collections.min(List.of(Duration.ofSeconds(affordable), afterUselessSnapshot(longest)));
     }
 
     /** A snapshot that is suspect or unreadable stays in the store, so even a small one must become rare. */
     public Duration afterUselessSnapshot(Duration longest) {
-        return shorter(longest, SHORTEST.multipliedBy(1L << Math.max(0, reads - 1)));
-    }
-
-    private static Duration shorter(Duration one, Duration other) {
-        return one.compareTo(other) < 0 ? one : other;
+        return Backoff.doubling(SHORTEST, longest).after(reads);
     }
 }

@@ -1,5 +1,6 @@
 package io.etcdaws.backup.store;
 
+import io.etcdaws.model.time.Backoff;
 import io.etcdaws.platform.aws.AwsSettings;
 import io.etcdaws.platform.aws.PekkoSdkHttpClient;
 import io.etcdaws.platform.aws.SdkTransport;
@@ -46,10 +47,9 @@ final class S3BucketClient implements AutoCloseable {
     /** For the upload of one part over a slow line. An answer may take longer, as long as its bytes keep arriving. */
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
-    /** A small request usually takes a tenth of a second. The pauses between its copies double. */
-    private static final Duration UNTIL_FIRST_COPY = Duration.ofSeconds(3);
+    /** A small request usually takes a tenth of a second. */
+    private static final Backoff BEFORE_A_COPY = Backoff.doubling(Duration.ofSeconds(3), Duration.ofSeconds(12));
 
-    private static final Duration LONGEST_BETWEEN_COPIES = Duration.ofSeconds(12);
     private static final Duration TIMEOUT_OF_A_COPY = Duration.ofSeconds(5);
 
     /** One for the region, one for the credentials, and the one that works. */
@@ -240,7 +240,7 @@ final class S3BucketClient implements AutoCloseable {
 
         private T firstAnswer() {
             CompletableFuture<T> first = answer.copy();
-            Duration pause = UNTIL_FIRST_COPY;
+            Duration pause = BEFORE_A_COPY.first();
             while (stalls(first, pause)) {
                 log.debug("{} has no answer yet; sending it again", action);
                 CompletionStage<T> copy = request.apply(clientOfCopies(sentTo));
@@ -253,7 +253,7 @@ final class S3BucketClient implements AutoCloseable {
                         first.completeExceptionally(failure);
                     }
                 });
-                pause = Collections.min(List.of(pause.multipliedBy(2), LONGEST_BETWEEN_COPIES));
+                pause = BEFORE_A_COPY.next(pause);
             }
             if (!answer.isDone()) {
                 // A copy was faster, so the store works, and the usual connections may all hang.

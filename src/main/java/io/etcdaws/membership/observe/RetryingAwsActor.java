@@ -2,7 +2,7 @@ package io.etcdaws.membership.observe;
 
 import io.etcdaws.platform.aws.AwsCallException;
 import io.etcdaws.platform.aws.AwsSettings;
-import io.etcdaws.platform.aws.Backoff;
+import io.etcdaws.platform.aws.AwsRetryPause;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -14,7 +14,7 @@ import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 
-/** An actor that repeats its calls to AWS after the pauses of {@link Backoff}. It passes each of its {@link Step}s to {@link #take}. */
+/** An actor that repeats its calls to AWS after the pauses of {@link AwsRetryPause}. It passes each of its {@link Step}s to {@link #take}. */
 abstract class RetryingAwsActor<M> extends AbstractBehavior<M> {
 
     /**
@@ -71,7 +71,7 @@ abstract class RetryingAwsActor<M> extends AbstractBehavior<M> {
 
     private Behavior<M> onFailed(Call<M> call, int failures, AwsCallException last) {
         Optional<Duration> pause =
-                call.repeated() ? Backoff.beforeRetry(settings, failures, last, random) : Optional.empty();
+                call.repeated() ? AwsRetryPause.beforeRetry(settings, failures, last, random) : Optional.empty();
         if (pause.isPresent()) {
             timers.startSingleTimer(asMessage.apply(new Step<>(call, failures + 1, Optional.empty())), pause.get());
         } else {

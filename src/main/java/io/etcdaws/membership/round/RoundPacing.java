@@ -1,5 +1,6 @@
 package io.etcdaws.membership.round;
 
+import io.etcdaws.model.time.Backoff;
 import io.etcdaws.model.time.MonotonicTime;
 import io.etcdaws.platform.config.ReconcileSettings;
 import java.time.Duration;
@@ -88,24 +89,22 @@ final class RoundPacing {
     }
 
     private static final class Pauses {
-        private final Duration first;
-        private final Duration longest;
+        private final Backoff backoff;
         private Duration next;
 
         Pauses(Duration first, Duration longest) {
-            this.first = first;
-            this.longest = longest;
+            this.backoff = Backoff.growingByHalf(first, longest);
             this.next = first;
         }
 
         Duration next() {
             Duration now = next;
-            next = shorter(now.multipliedBy(3).dividedBy(2), longest);
+            next = backoff.next(now);
             return now;
         }
 
         void startAgain() {
-            next = first;
+            next = backoff.first();
         }
     }
 }

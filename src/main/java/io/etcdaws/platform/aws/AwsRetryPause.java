@@ -1,5 +1,6 @@
 package io.etcdaws.platform.aws;
 
+import io.etcdaws.model.time.Backoff;
 import io.etcdaws.model.ObservationText;
 import java.time.Duration;
 import java.util.Optional;
@@ -14,14 +15,11 @@ import org.slf4j.LoggerFactory;
  * @param base the limit after the first failure
  * @param max the highest limit
  */
-public record Backoff(Duration base, Duration max) {
-    /** Avoids an overflow. */
-    private static final int MAX_DOUBLINGS = 20;
-
+public record AwsRetryPause(Duration base, Duration max) {
     /** How much higher the limit is after throttling. */
     private static final int THROTTLING_FACTOR = 4;
 
-    private static final Logger log = LoggerFactory.getLogger(Backoff.class);
+    private static final Logger log = LoggerFactory.getLogger(AwsRetryPause.class);
 
     /** Chooses and logs the pause after so many failures. Empty if another attempt cannot help, or none is left. */
     public static Optional<Duration> beforeRetry(
@@ -29,7 +27,7 @@ public record Backoff(Duration base, Duration max) {
         if (!last.retryable() || failures >= settings.calls().maxAttempts()) {
             return Optional.empty();
         }
-        Duration wait = new Backoff(
+        Duration wait = new AwsRetryPause(
                         settings.calls().backoffBase(), settings.calls().backoffMax())
                 .after(failures, last.kind() == AwsCallException.Kind.THROTTLED, random);
         log.info("{}", describe(last, wait));
@@ -37,8 +35,8 @@ public record Backoff(Duration base, Duration max) {
     }
 
     Duration after(int failures, boolean throttled, RandomGenerator random) {
-        long first = throttled ? base.toMillis() * THROTTLING_FACTOR : base.toMillis();
-        long limit = Math.min(max.toMillis(), first << Math.min(failures - 1, MAX_DOUBLINGS));
+        Duration first = Duration.ofMillis(base.toMillis()).multipliedBy(throttled ? THROTTLING_FACTOR : 1);
+        long limit = Backoff.doubling(first, max).after(failures).toMillis();
         long least = throttled ? limit / 2 : Math.min(1, limit);
         return Duration.ofMillis(least + random.nextLong(limit - least + 1));
     }
