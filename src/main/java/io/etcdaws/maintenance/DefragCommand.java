@@ -1,5 +1,6 @@
 package io.etcdaws.maintenance;
 
+import io.etcdaws.maintenance.rules.MaintenanceStep.OfDefragmentation;
 import io.etcdaws.maintenance.rules.DefragmentationRules;
 import io.etcdaws.maintenance.rules.MaintenanceStep;
 import io.etcdaws.membership.ClusterAccess;
@@ -82,23 +83,26 @@ public final class DefragCommand implements MutatingCommand<MaintenancePlan> {
         List<String> steps = new ArrayList<>();
         for (Observation seen = plan.seen(); ; seen = ClusterAccess.of(session).observe()) {
             OptionalLong quota = EtcdException.await(defragmenter.quota(seen));
-            MaintenanceStep step = defragmenter.takeNext(
+            OfDefragmentation step = defragmenter.takeNext(
                     seen,
                     now -> DefragmentationRules.nextOnRequest(now, quota, done),
                     it -> session.say(it.toString()));
-            if (step instanceof MaintenanceStep.Nothing) {
-                return CommandReport.of("done", Map.of("steps", steps));
-            }
-            if (step instanceof MaintenanceStep.Defragment defragment) {
-                done.add(defragment.member().id());
-            }
-            if (step instanceof MaintenanceStep.Wait wait) {
-                if (!retry.pause()) {
-                    throw new CommandFailedException(ExitCode.REFUSED, wait.explanation());
+            switch (step) {
+                case MaintenanceStep.Nothing() -> {
+                    return CommandReport.of("done", Map.of("steps", steps));
                 }
-            } else {
-                steps.add(step.toString());
-                retry = Retry.within(timeout, PAUSE);
+                case MaintenanceStep.Wait wait -> {
+                    if (!retry.pause()) {
+                        throw new CommandFailedException(ExitCode.REFUSED, wait.explanation());
+                    }
+                }
+                case MaintenanceStep.Action action -> {
+                    if (action instanceof MaintenanceStep.Defragment defragment) {
+                        done.add(defragment.member().id());
+                    }
+                    steps.add(action.toString());
+                    retry = Retry.within(timeout, PAUSE);
+                }
             }
         }
     }

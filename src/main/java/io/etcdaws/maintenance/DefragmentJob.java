@@ -1,5 +1,6 @@
 package io.etcdaws.maintenance;
 
+import io.etcdaws.maintenance.rules.MaintenanceStep.OfDefragmentation;
 import io.etcdaws.maintenance.rules.DefragmentationSchedule;
 import io.etcdaws.maintenance.rules.MaintenanceStep;
 import io.etcdaws.membership.rules.decision.Rule;
@@ -51,7 +52,7 @@ public record DefragmentJob(JobDependencies dependencies, LocalDatabaseDirectory
 
     private UnaryOperator<DefragmentationSchedule> takeStep(DefragmentationSchedule before, Observation seen) {
         Defragmenter defragmenter = new Defragmenter(dependencies.client(), dependencies.endpoints(), disk);
-        MaintenanceStep step = defragmenter.takeNext(
+        OfDefragmentation step = defragmenter.takeNext(
                 seen,
                 before.plan(seen, EtcdException.await(defragmenter.quota(seen))),
                 next -> log.info("decided to {} (rule {})", next, Rule.DEFRAGMENT));

@@ -1,5 +1,9 @@
 package io.etcdaws.maintenance;
 
+import io.etcdaws.maintenance.rules.DefragmentationDiskSpace;
+import io.etcdaws.maintenance.rules.MaintenanceStep.EndAlarm;
+import io.etcdaws.maintenance.rules.MaintenanceStep.Defragment;
+import io.etcdaws.maintenance.rules.MaintenanceStep.OfDefragmentation;
 import io.etcdaws.maintenance.rules.MaintenanceStep;
 import io.etcdaws.maintenance.rules.MaintenanceStep.Action;
 import io.etcdaws.maintenance.rules.MaintenanceStep.TransferLeadership;
@@ -70,9 +74,9 @@ public record Defragmenter(
      * @param taking receives the step before it is taken
      * @return the step; not an {@link Action} if none was taken
      */
-    public MaintenanceStep takeNext(
-            Observation seen, Function<Observation, MaintenanceStep> plan, Consumer<MaintenanceStep> taking) {
-        MaintenanceStep planned = ifRoom(plan.apply(seen), seen);
+    public OfDefragmentation takeNext(
+            Observation seen, Function<Observation, OfDefragmentation> plan, Consumer<OfDefragmentation> taking) {
+        OfDefragmentation planned = ifRoom(plan.apply(seen), seen);
         if (!(planned instanceof Action)) {
             return planned;
         }
@@ -83,7 +87,7 @@ public record Defragmenter(
                         "the members are locked by " + lock.otherHolder().get());
             }
             Observation now = probeAgain(seen);
-            MaintenanceStep step = ifRoom(plan.apply(now), now);
+            OfDefragmentation step = ifRoom(plan.apply(now), now);
             if (!(step instanceof Action action)) {
                 return step;
             }
@@ -103,8 +107,8 @@ public record Defragmenter(
     }
 
     /** The step, or a wait if the member's disk has no room for it. Blocks. */
-    public MaintenanceStep ifRoom(MaintenanceStep step, Observation seen) {
-        return step instanceof MaintenanceStep.Defragment || step instanceof TransferLeadership
+    public OfDefragmentation ifRoom(OfDefragmentation step, Observation seen) {
+        return DefragmentationDiskSpace.needingRoom(step).isPresent()
                 ? new DiskSpaceReader(client, disk).room(seen, voter(seen)).allow(step, seen)
                 : step;
     }
@@ -126,26 +130,10 @@ public record Defragmenter(
 
     /** Blocks until the step has been taken. */
     public void take(Action step, Observation seen) {
-        step.take(new MaintenanceStep.Actions() {
-            @Override
-            public void transferLeadership(Member leader, Member to) {
-                EtcdException.await(client.transferLeadership(endpoint(leader, seen), to.id()));
-            }
-
-            @Override
-            public void defragment(Member member) {
-                EtcdException.await(client.defragment(endpoint(member, seen)));
-            }
-
-            @Override
-            public void endAlarm() {
-                EtcdException.await(client.endNoSpace(voter(seen)));
-            }
-
-            @Override
-            public void restartEtcd() {
-                throw new IllegalArgumentException("not a step of a defragmentation: " + step);
-            }
+        EtcdException.await(switch (step) {
+            case TransferLeadership(Member leader, Member to) -> client.transferLeadership(endpoint(leader, seen), to.id());
+            case Defragment(Member member, _) -> client.defragment(endpoint(member, seen));
+            case EndAlarm() -> client.endNoSpace(voter(seen));
         });
     }
 

@@ -48,17 +48,23 @@ final class EtcdRestarter implements AutoCloseable {
     List<String> run(Observation first) throws CommandFailedException, CredentialsException, IOException {
         Observation seen = first;
         RestartStep step = RollingRestartRules.next(Phase.UNLOCKED, seen, Map.of());
-        while (!(step instanceof RestartStep.Done)) {
-            Phase phase = take(step, seen);
-            try {
-                seen = ClusterAccess.of(session).observe();
-                step = RollingRestartRules.next(
-                        phase, seen, phase == Phase.LOCKED ? startTimes(session, seen) : Map.of());
-            } catch (CommandFailedException e) {
-                step = RollingRestartRules.withoutObservation(phase).orElseThrow(() -> e);
+        while (true) {
+            switch (step) {
+                case RestartStep.Done() -> {
+                    return taken;
+                }
+                case RestartStep.Pending pending -> {
+                    Phase phase = take(pending, seen);
+                    try {
+                        seen = ClusterAccess.of(session).observe();
+                        step = RollingRestartRules.next(
+                                phase, seen, phase == Phase.LOCKED ? startTimes(session, seen) : Map.of());
+                    } catch (CommandFailedException e) {
+                        step = RollingRestartRules.withoutObservation(phase).orElseThrow(() -> e);
+                    }
+                }
             }
         }
-        return taken;
     }
 
     /** Only the leader's node needs them. */
@@ -74,13 +80,14 @@ final class EtcdRestarter implements AutoCloseable {
                 List.of(cluster.endpoint(seen.self().address()))));
     }
 
-    private Phase take(RestartStep step, Observation seen)
+    private Phase take(RestartStep.Pending step, Observation seen)
             throws CommandFailedException, CredentialsException, IOException {
-        if (step instanceof RestartStep.Delay pause) {
-            return pause(pause.reason(), pause.then());
-        }
         try {
-            return step instanceof RestartStep.Take take ? act(take, seen) : lock(seen.self());
+            return switch (step) {
+                case RestartStep.Lock() -> lock(seen.self());
+                case RestartStep.Take take -> act(take, seen);
+                case RestartStep.Delay(String reason, Phase then) -> pause(reason, then);
+            };
         } catch (EtcdException e) {
             return pause(String.valueOf(e.getMessage()), Phase.UNLOCKED);
         }
@@ -100,11 +107,12 @@ final class EtcdRestarter implements AutoCloseable {
         if (lock.orElseThrow().mayExpireSoon()) {
             return pause("the membership lock may expire before this step starts", Phase.UNLOCKED);
         }
-        if (step.action() instanceof MaintenanceStep.RestartEtcd) {
-            endEtcd();
-            session.say("waiting until etcd is healthy again");
-        } else {
-            DefragCommand.defragmenter(session).take(step.action(), seen);
+        switch (step.action()) {
+            case MaintenanceStep.RestartEtcd _ -> {
+                endEtcd();
+                session.say("waiting until etcd is healthy again");
+            }
+            case MaintenanceStep.TransferLeadership transfer -> DefragCommand.defragmenter(session).take(transfer, seen);
         }
         taken.add(step.action().toString());
         return step.then();

@@ -10,8 +10,10 @@ import java.util.Map;
 record MaintenancePlan(MaintenanceStep first, Observation seen) {
     /** Fails if the command would have to wait. */
     CommandReport report() {
-        return first instanceof MaintenanceStep.Wait wait
-                ? CommandReport.NOTHING.failing(ExitCode.REFUSED, wait.explanation())
-                : CommandReport.of("would " + first, Map.of("firstStep", first.toString()));
+        return switch (first) {
+            case MaintenanceStep.Wait wait -> CommandReport.NOTHING.failing(ExitCode.REFUSED, wait.explanation());
+            case MaintenanceStep.Action _, MaintenanceStep.RestartAction _, MaintenanceStep.Nothing _ ->
+                CommandReport.of("would " + first, Map.of("firstStep", first.toString()));
+        };
     }
 }

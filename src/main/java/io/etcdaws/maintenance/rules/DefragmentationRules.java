@@ -1,5 +1,6 @@
 package io.etcdaws.maintenance.rules;
 
+import io.etcdaws.maintenance.rules.MaintenanceStep.OfDefragmentation;
 import io.etcdaws.maintenance.rules.MaintenanceStep.Defragment;
 import io.etcdaws.maintenance.rules.MaintenanceStep.EndAlarm;
 import io.etcdaws.maintenance.rules.MaintenanceStep.Nothing;
@@ -69,7 +70,7 @@ public final class DefragmentationRules {
     }
 
     /** The next step of periodic mode, with the quota of each member's database if that is known. */
-    public static MaintenanceStep next(Observation seen, OptionalLong quota) {
+    public static OfDefragmentation next(Observation seen, OptionalLong quota) {
         Optional<ClusterView> full = ObservedCluster.withQuorum(seen).filter(ClusterView::noSpace);
         boolean allHaveSpace = quota.isPresent()
                 && full.stream()
@@ -84,14 +85,14 @@ public final class DefragmentationRules {
      * The same at a regular check. While etcd refuses writes, it may not know yet what is free. So one member tries, and its database then
      * shows whether the others should follow.
      */
-    public static MaintenanceStep nextAtCheck(Observation seen, OptionalLong quota) {
-        MaintenanceStep next = next(seen, quota);
+    public static OfDefragmentation nextAtCheck(Observation seen, OptionalLong quota) {
+        OfDefragmentation next = next(seen, quota);
         return next instanceof Nothing && isFull(seen) ? next(seen, (_, _) -> true) : next;
     }
 
     /** The next step of the command {@code defrag}, which takes each voter once, and then ends the alarm if there is space. */
-    public static MaintenanceStep nextOnRequest(Observation seen, OptionalLong quota, Set<MemberId> done) {
-        MaintenanceStep next = next(seen, (member, _) -> !done.contains(member.id()));
+    public static OfDefragmentation nextOnRequest(Observation seen, OptionalLong quota, Set<MemberId> done) {
+        OfDefragmentation next = next(seen, (member, _) -> !done.contains(member.id()));
         return next instanceof Nothing && next(seen, quota) instanceof EndAlarm end ? end : next;
     }
 
@@ -103,7 +104,7 @@ public final class DefragmentationRules {
     }
 
     /** The next step, if these databases are to be defragmented. */
-    public static MaintenanceStep next(Observation seen, BiPredicate<Member, DatabaseStatus> due) {
+    public static OfDefragmentation next(Observation seen, BiPredicate<Member, DatabaseStatus> due) {
         return ObservedCluster.withQuorum(seen)
                 .map(view -> new DefragmentationRules(view, seen.group().desiredInstances()).next(due))
                 .orElseGet(() -> new Wait("there is no cluster with quorum"));
@@ -121,7 +122,7 @@ public final class DefragmentationRules {
         return quota.isPresent() && bytes > DatabaseStatus.SHORT * quota.getAsLong();
     }
 
-    private MaintenanceStep next(BiPredicate<Member, DatabaseStatus> due) {
+    private OfDefragmentation next(BiPredicate<Member, DatabaseStatus> due) {
         List<Member> inOrder = view.voters().stream()
                 .sorted(Comparator.<Member, Boolean>comparing(view::leads).thenComparing(Member::id))
                 .toList();

@@ -1,5 +1,9 @@
 package io.etcdaws.maintenance.rules;
 
+import io.etcdaws.maintenance.rules.MaintenanceStep.Nothing;
+import io.etcdaws.maintenance.rules.MaintenanceStep.Wait;
+import io.etcdaws.maintenance.rules.MaintenanceStep.Action;
+import io.etcdaws.maintenance.rules.MaintenanceStep.OfDefragmentation;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.time.MonotonicTime;
 import java.time.Duration;
@@ -31,7 +35,7 @@ public record DefragmentationSchedule(Duration interval, MonotonicTime nextCheck
     }
 
     /** Decides the step that {@code seen} has started. It is decided again under the lock, on newer observations. */
-    public Function<Observation, MaintenanceStep> plan(Observation seen, OptionalLong quota) {
+    public Function<Observation, OfDefragmentation> plan(Observation seen, OptionalLong quota) {
         return now ->
                 isDue(seen) ? DefragmentationRules.nextAtCheck(now, quota) : DefragmentationRules.next(now, quota);
     }
@@ -41,10 +45,13 @@ public record DefragmentationSchedule(Duration interval, MonotonicTime nextCheck
     }
 
     /** A check that had to wait is repeated at once while etcd refuses writes. */
-    public DefragmentationSchedule taken(MaintenanceStep step, Observation seen) {
-        boolean again = step instanceof MaintenanceStep.Wait && DefragmentationRules.isFull(seen);
-        return new DefragmentationSchedule(
-                interval, again ? MonotonicTime.LONG_AGO : nextCheck, step instanceof MaintenanceStep.Action);
+    public DefragmentationSchedule taken(OfDefragmentation step, Observation seen) {
+        return switch (step) {
+            case Action _ -> new DefragmentationSchedule(interval, nextCheck, true);
+            case Wait _
+            when DefragmentationRules.isFull(seen) -> new DefragmentationSchedule(interval, MonotonicTime.LONG_AGO, false);
+            case Wait _, Nothing _ -> new DefragmentationSchedule(interval, nextCheck, false);
+        };
     }
 
     private boolean isDue(Observation seen) {

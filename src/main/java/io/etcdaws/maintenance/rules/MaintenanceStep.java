@@ -9,22 +9,19 @@ import io.etcdaws.model.etcd.Member;
  * transfers the leadership first. The text of a step is for people.
  */
 public sealed interface MaintenanceStep {
-    interface Actions {
-        void transferLeadership(Member leader, Member to);
+    /** What the {@link DefragmentationRules} decide. */
+    sealed interface OfDefragmentation extends MaintenanceStep {}
 
-        void defragment(Member member);
+    /** What the {@link RollingRestartRules} decide. */
+    sealed interface OfRestart extends MaintenanceStep {}
 
-        void endAlarm();
+    /** A step of a defragmentation that changes something. */
+    sealed interface Action extends OfDefragmentation {}
 
-        void restartEtcd();
-    }
+    /** A step of a restart that changes something. */
+    sealed interface RestartAction extends OfRestart {}
 
-    /** A step that changes something. */
-    sealed interface Action extends MaintenanceStep {
-        void take(Actions actions);
-    }
-
-    record Nothing() implements MaintenanceStep {
+    record Nothing() implements OfDefragmentation {
         @Override
         public String toString() {
             return "do nothing";
@@ -32,7 +29,7 @@ public sealed interface MaintenanceStep {
     }
 
     /** There is something to do, but not now. */
-    record Wait(String reason) implements MaintenanceStep {
+    record Wait(String reason) implements OfDefragmentation, OfRestart {
         /** For an operator whose command cannot go on. */
         public String explanation() {
             return "cannot take a member out of service now: " + reason;
@@ -45,12 +42,7 @@ public sealed interface MaintenanceStep {
     }
 
     /** Another voter takes the leadership, so that the leader can be next. */
-    record TransferLeadership(Member leader, Member to) implements Action {
-        @Override
-        public void take(Actions actions) {
-            actions.transferLeadership(leader, to);
-        }
-
+    record TransferLeadership(Member leader, Member to) implements Action, RestartAction {
         @Override
         public String toString() {
             return "transfer the leadership from " + leader + " to " + to;
@@ -59,11 +51,6 @@ public sealed interface MaintenanceStep {
 
     /** The member makes its database file smaller, and does not answer meanwhile. */
     record Defragment(Member member, DatabaseStatus database) implements Action {
-        @Override
-        public void take(Actions actions) {
-            actions.defragment(member);
-        }
-
         @Override
         public String toString() {
             return "defragment the database of " + member + ", in which " + ObservationText.size(database.free())
@@ -74,22 +61,12 @@ public sealed interface MaintenanceStep {
     /** etcd accepts writes again. */
     record EndAlarm() implements Action {
         @Override
-        public void take(Actions actions) {
-            actions.endAlarm();
-        }
-
-        @Override
         public String toString() {
             return "disarm the NOSPACE alarm, because the databases have space again";
         }
     }
 
-    record RestartEtcd(Member member) implements Action {
-        @Override
-        public void take(Actions actions) {
-            actions.restartEtcd();
-        }
-
+    record RestartEtcd(Member member) implements RestartAction {
         @Override
         public String toString() {
             return "restart the etcd of " + member;

@@ -10,13 +10,16 @@ public sealed interface RestartStep {
         RESTARTED
     }
 
-    /** Takes the membership lock, so that no other node restarts its etcd or changes the members meanwhile. */
-    record Lock() implements RestartStep {}
+    /** Each step but the last. */
+    sealed interface Pending extends RestartStep {}
 
-    record Take(MaintenanceStep.Action action, Phase then) implements RestartStep {}
+    /** Takes the membership lock, so that no other node restarts its etcd or changes the members meanwhile. */
+    record Lock() implements Pending {}
+
+    record Take(MaintenanceStep.RestartAction action, Phase then) implements Pending {}
 
     /** Pauses. A wait that leads to {@link Phase#UNLOCKED} releases the lock. */
-    record Delay(String reason, Phase then) implements RestartStep {}
+    record Delay(String reason, Phase then) implements Pending {}
 
     record Done() implements RestartStep {}
 }

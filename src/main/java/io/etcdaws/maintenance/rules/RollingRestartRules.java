@@ -1,5 +1,7 @@
 package io.etcdaws.maintenance.rules;
 
+import io.etcdaws.maintenance.rules.MaintenanceStep.RestartAction;
+import io.etcdaws.maintenance.rules.MaintenanceStep.OfRestart;
 import io.etcdaws.maintenance.rules.MaintenanceStep.RestartEtcd;
 import io.etcdaws.maintenance.rules.MaintenanceStep.TransferLeadership;
 import io.etcdaws.maintenance.rules.MaintenanceStep.Wait;
@@ -23,18 +25,14 @@ public final class RollingRestartRules {
         if (phase == Phase.RESTARTED) {
             return isOver(seen) ? new RestartStep.Done() : untilHealthy();
         }
-        MaintenanceStep step = next(seen, started);
-        if (phase == Phase.UNLOCKED) {
-            return step instanceof Wait wait
-                    ? new RestartStep.Delay(wait.explanation(), phase)
-                    : new RestartStep.Lock();
-        }
-        if (step instanceof RestartEtcd restart) {
-            return new RestartStep.Take(restart, Phase.RESTARTED);
-        }
-        return step instanceof TransferLeadership transfer && phase == Phase.LOCKED
-                ? new RestartStep.Take(transfer, Phase.LEADERSHIP_TRANSFERRED)
-                : new RestartStep.Delay("the cluster changed meanwhile", Phase.UNLOCKED);
+        return switch (next(seen, started)) {
+            case Wait wait when phase == Phase.UNLOCKED -> new RestartStep.Delay(wait.explanation(), phase);
+            case RestartAction _ when phase == Phase.UNLOCKED -> new RestartStep.Lock();
+            case RestartEtcd restart -> new RestartStep.Take(restart, Phase.RESTARTED);
+            case TransferLeadership transfer
+            when phase == Phase.LOCKED -> new RestartStep.Take(transfer, Phase.LEADERSHIP_TRANSFERRED);
+            case TransferLeadership _, Wait _ -> new RestartStep.Delay("the cluster changed meanwhile", Phase.UNLOCKED);
+        };
     }
 
     /** The step if AWS does not answer. After the restart, the node keeps the lock and waits; before it, the command fails. */
@@ -58,7 +56,7 @@ public final class RollingRestartRules {
     }
 
     /** The next step of this node. The map says when the etcd of other members started. */
-    public static MaintenanceStep next(Observation seen, Map<MemberId, Instant> started) {
+    public static OfRestart next(Observation seen, Map<MemberId, Instant> started) {
         Optional<ClusterView> cluster = ObservedCluster.withQuorum(seen);
         if (cluster.isEmpty()) {
             return new Wait("there is no cluster with quorum");

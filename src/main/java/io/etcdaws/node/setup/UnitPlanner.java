@@ -89,12 +89,13 @@ record UnitPlanner(SetupHost host, SetupOptions options, boolean takenOver, bool
         Decision decision = new EtcdUnitRules(
                         options, tls, nodeState(), programLocation(), Files.exists(host.path(UnitOverride.FILE)))
                 .decide(unit, reader.readOthers());
-        if (decision instanceof Decision.Refuse refusal) {
-            throw SetupHost.failure(refusal.problem());
-        }
-        Decision.Accept accepted = (Decision.Accept) decision;
-        accepted.warning().ifPresent(it -> host.say("warning: " + it));
-        return accepted.overrides();
+        return switch (decision) {
+            case Decision.Refuse refusal -> throw SetupHost.failure(refusal.problem());
+            case Decision.Accept accepted -> {
+                accepted.warning().ifPresent(it -> host.say("warning: " + it));
+                yield accepted.overrides();
+            }
+        };
     }
 
     private NodeState nodeState() throws IOException {

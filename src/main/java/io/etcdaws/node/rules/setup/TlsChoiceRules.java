@@ -15,9 +15,14 @@ import java.util.TreeMap;
 public record TlsChoiceRules(ScalingGroup group, Map<HostAddress, PeerState> peers) {
     /** Whether the group has had a cluster, or etcd answers on one of its instances, with or without quorum. */
     public boolean showsCluster() {
-        return group.clusterTag().isPresent()
-                || peers.values().stream()
-                        .anyMatch(it -> !(it instanceof PeerState.NotServing || it instanceof PeerState.Silent));
+        return group.clusterTag().isPresent() || peers.values().stream().anyMatch(TlsChoiceRules::answers);
+    }
+
+    private static boolean answers(PeerState state) {
+        return switch (state) {
+            case PeerState.MemberWithData _, PeerState.Forming _, PeerState.Rejected _ -> true;
+            case PeerState.NotServing _, PeerState.Silent _ -> false;
+        };
     }
 
     /** Why the group may have a cluster although nothing shows one. */

@@ -40,17 +40,21 @@ public record TakeOverPreflight(HostAddress self, ScalingGroup group, Map<HostAd
         Set<MemberId> found = new HashSet<>();
         for (Map.Entry<HostAddress, PeerState> peer : new TreeMap<>(peers).entrySet()) {
             String seen = peer.getKey() + " " + peer.getValue().describe();
-            if (peer.getValue() instanceof Serving serving) {
-                if (!serving.cluster().equals(own.cluster()) || !found.add(serving.self())) {
-                    return Optional.of("the group has more than one cluster: " + seen
-                            + ", which is not the cluster of the other instances");
+            switch (peer.getValue()) {
+                case Serving serving -> {
+                    if (!serving.cluster().equals(own.cluster()) || !found.add(serving.self())) {
+                        return Optional.of("the group has more than one cluster: " + seen
+                                + ", which is not the cluster of the other instances");
+                    }
+                    if (serving.versions().api() != PeerState.Api.V3
+                            || !EtcdVersion.parse(serving.versions().server()).atLeast(3, 4)) {
+                        return Optional.of("each member needs etcd 3.4 or later with enable-grpc-gateway, but " + seen);
+                    }
                 }
-                if (serving.versions().api() != PeerState.Api.V3
-                        || !EtcdVersion.parse(serving.versions().server()).atLeast(3, 4)) {
-                    return Optional.of("each member needs etcd 3.4 or later with enable-grpc-gateway, but " + seen);
+                case PeerState.HoldsData _, PeerState.Forming _, PeerState.Silent _, PeerState.Rejected _ -> {
+                    return Optional.of("each instance of the group must answer, but " + seen);
                 }
-            } else if (!(peer.getValue() instanceof PeerState.NotServing)) {
-                return Optional.of("each instance of the group must answer, but " + seen);
+                case PeerState.NotServing _ -> {}
             }
         }
         return group.clusterTag()
@@ -95,7 +99,10 @@ public record TakeOverPreflight(HostAddress self, ScalingGroup group, Map<HostAd
 
     /** Only for a survey that is ready. */
     public Serving own() {
-        return (Serving) Objects.requireNonNull(peers.get(self));
+        if (peers.get(self) instanceof Serving own) {
+            return own;
+        }
+        throw new IllegalStateException("the etcd at " + self + " does not serve");
     }
 
     public Member member() {
