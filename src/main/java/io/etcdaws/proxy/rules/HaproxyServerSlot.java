@@ -71,12 +71,11 @@ public record HaproxyServerSlot(
             Row clients = byBackend.get("clients");
             Row prompt = byBackend.get(HaproxyHealthCheck.PROMPT.backend());
             if (clients != null && prompt != null) {
-                // An HAProxy that 0.3.0 has configured makes only one check.
                 slots.add(of(
                         clients,
                         prompt,
                         HaproxyHealthCheck.VITAL.stream()
-                                .map(it -> byBackend.getOrDefault(it.backend(), prompt))
+                                .map(it -> rowOf(it, byBackend))
                                 .toList()));
             }
         }
@@ -84,6 +83,11 @@ public record HaproxyServerSlot(
             throw new IllegalArgumentException("it lists no servers");
         }
         return List.copyOf(slots);
+    }
+
+    private static Row rowOf(HaproxyHealthCheck check, Map<String, Row> byBackend) {
+        return Optional.ofNullable(byBackend.get(check.backend()))
+                .orElseThrow(() -> new IllegalArgumentException("it lacks the backend " + check.backend()));
     }
 
     private static HaproxyServerSlot of(Row clients, Row prompt, List<Row> vital) {

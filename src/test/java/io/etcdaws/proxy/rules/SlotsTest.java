@@ -10,12 +10,20 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class SlotsTest {
-    /** With the only check of 0.3.0. */
     private static final String TABLE = """
             # pxname,svname,scur,status,weight,check_status,last_chk,addr,
             checks,slot1,0,DOWN,1,* L7RSP,"one, two",10.0.0.1:2379,
             checks,slot2,0,UP,1,L7OK,(tcp-check),[fd00::2]:2379,
             checks,slot3,0,MAINT,1,,,10.0.0.9:2379,
+            alive,slot1,0,DOWN,1,* L7RSP,"one, two",10.0.0.1:2379,
+            alive,slot2,0,UP,1,L7OK,(tcp-check),[fd00::2]:2379,
+            alive,slot3,0,MAINT,1,,,10.0.0.9:2379,
+            unblocked,slot1,0,DOWN,1,* L7RSP,"one, two",10.0.0.1:2379,
+            unblocked,slot2,0,UP,1,L7OK,(tcp-check),[fd00::2]:2379,
+            unblocked,slot3,0,MAINT,1,,,10.0.0.9:2379,
+            reads,slot1,0,DOWN,1,* L7RSP,"one, two",10.0.0.1:2379,
+            reads,slot2,0,UP,1,L7OK,(tcp-check),[fd00::2]:2379,
+            reads,slot3,0,MAINT,1,,,10.0.0.9:2379,
             clients,slot1,0,DOWN,1,L7STS,Service Unavailable,10.0.0.1:2379,
             clients,slot2,7,UP 1/8,0,L7OK,,[fd00::2]:2379,
             clients,slot3,0,MAINT,1,,,10.0.0.9:2379,
@@ -96,7 +104,7 @@ class SlotsTest {
 
     @Test
     void anotherAnswerIsNeverAnEmptyList() {
-        for (String answer : List.of("", "Permission denied\n", TABLE.substring(0, TABLE.length() - 20))) {
+        for (String answer : List.of("", "Permission denied\n", TABLE.substring(0, TABLE.length() - 20), TABLE.replace("reads,", "other,"))) {
             assertThrows(IllegalArgumentException.class, () -> HaproxyServerSlot.parse(answer), answer);
         }
     }
