@@ -1,5 +1,7 @@
 package io.etcdaws.node.certificates;
 
+import io.etcdaws.platform.etcd.client.GatewayAnswer;
+import io.etcdaws.platform.etcd.client.GatewayRequest;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import io.etcdaws.model.advice.EtcdAwsCommand;
@@ -56,28 +58,21 @@ public record AuthorityRotationPass(CertificateContext context) {
     /** Compares them with the stored authority, because this node's files may be behind, too. */
     private List<AuthorityRotationStage.Progress> askMembers(InstalledPkiFiles node, CertificateAuthority authority)
             throws IOException {
-        EtcdTlsCall list = new LocalEtcdClient(node, context.etcd()).callAsRoot("/v3/cluster/member/list", "{}");
+        GatewayAnswer list = new LocalEtcdClient(node, context.etcd()).callAsRoot(GatewayRequest.LIST_MEMBERS);
         if (!list.succeeded()) {
             throw new ProblemIOException(
-                    ProblemText.unchanged("cannot list the members").plus(": " + list.answer()));
+                    ProblemText.unchanged("cannot list the members").plus(": " + list.text()));
         }
         String tokens = new AuthorityIssuer(authority, Threads.wallClock()).tokens("root");
-        return list.list("members")
-                .flatMap(AuthorityRotationPass::endpointOf)
+        return list.clientEndpoints().stream()
                 .map(endpoint -> {
-                    EtcdTlsCall call = TrustChangeRestarter.askTrust(node, endpoint, tokens);
-                    boolean current = call.certificate()
+                    GatewayAnswer answer = TrustChangeRestarter.askTrust(node, endpoint, tokens);
+                    boolean current = answer.certificate()
                             .filter(it -> X509Codec.isSigned(it, authority.members()))
                             .isPresent();
-                    return new AuthorityRotationStage.Progress(endpoint, TrustChangeRestarter.trustOf(call), current);
+                    return new AuthorityRotationStage.Progress(endpoint, TrustChangeRestarter.trustOf(answer), current);
                 })
                 .toList();
-    }
-
-    private static Stream<String> endpointOf(JsonElement member) {
-        return member.getAsJsonObject().get("clientURLs") instanceof JsonArray urls
-                ? urls.asList().stream().limit(1).map(url -> url.getAsString().replaceFirst(".*//", ""))
-                : Stream.empty();
     }
 
     public void apply(Plan plan) throws IOException {

@@ -1,5 +1,7 @@
 package io.etcdaws.node.certificates;
 
+import io.etcdaws.platform.etcd.client.GatewayAnswer;
+import io.etcdaws.platform.etcd.client.GatewayRequest;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonPrimitive;
 import io.etcdaws.model.advice.ProblemText;
@@ -23,6 +25,10 @@ public record EtcdAuthEnabler(CertificateContext context) {
     private static final String MARK_STEP =
             "create etcd's role " + ClientRestriction.MARK + ", which records that clients are restricted";
 
+    // Each is the name of a user, and of its role.
+    private static final String ROOT = "root";
+    private static final String CLIENT = "client";
+
     private enum State {
         /** Says nothing about the users, so none may be created. */
         UNANSWERED,
@@ -34,8 +40,6 @@ public record EtcdAuthEnabler(CertificateContext context) {
     }
 
     private record Found(State state, String answer) {}
-
-    private record Request(String path, String body) {}
 
     /** Empty if clients are restricted already. */
     public List<String> plan() throws IOException {
@@ -65,7 +69,7 @@ public record EtcdAuthEnabler(CertificateContext context) {
             }
             Optional<String> failure = Optional.of(found.answer());
             if (found.state() != State.UNANSWERED) {
-                failure = hasBegun ? turnOn(etcd) : send(etcd, addRole(ClientRestriction.MARK));
+                failure = hasBegun ? turnOn(etcd) : send(etcd, List.of(GatewayRequest.addRole(ClientRestriction.MARK)));
             }
             if (failure.isEmpty() && inspect(etcd).state() == State.RESTRICTED) {
                 return List.of(hasBegun ? STEP : MARK_STEP);
@@ -78,79 +82,54 @@ public record EtcdAuthEnabler(CertificateContext context) {
     }
 
     private static Found inspect(LocalEtcdClient etcd) {
-        EtcdTlsCall anonymous = etcd.callAnonymously("/v3/auth/role/list", "{}");
-        if (!anonymous.answer().contains("user name is empty")) {
-            return new Found(anonymous.succeeded() ? State.UNRESTRICTED : State.UNANSWERED, anonymous.answer());
+        GatewayAnswer anonymous = etcd.callAnonymously(GatewayRequest.LIST_ROLES);
+        if (!anonymous.lacksUser()) {
+            return new Found(anonymous.succeeded() ? State.UNRESTRICTED : State.UNANSWERED, anonymous.text());
         }
-        EtcdTlsCall call = etcd.callAsRoot("/v3/auth/role/list", "{}");
-        List<JsonElement> roles = call.list("roles").toList();
-        State state = call.succeeded() ? State.UNRESTRICTED : State.UNANSWERED;
-        if (roles.contains(new JsonPrimitive(ClientRestriction.MARK))) {
+        GatewayAnswer answer = etcd.callAsRoot(GatewayRequest.LIST_ROLES);
+        State state = answer.succeeded() ? State.UNRESTRICTED : State.UNANSWERED;
+        if (answer.roles().contains(ClientRestriction.MARK)) {
             state = State.RESTRICTED;
-        } else if (roles.contains(new JsonPrimitive("client"))) {
+        } else if (answer.roles().contains(CLIENT)) {
             state = State.UNMARKED;
         }
-        return new Found(state, call.answer());
+        return new Found(state, answer.text());
     }
 
     /** Returns the answer to the call that has failed. */
     private static Optional<String> turnOn(LocalEtcdClient etcd) {
         // Anybody could have created these users and roles while authentication was off. Once it is on, etcd refuses
         // these calls.
-        for (Request request : List.of(
-                new Request("role/delete", "{\"role\": \"root\"}"),
-                new Request("role/delete", "{\"role\": \"client\"}"),
-                new Request("user/delete", "{\"name\": \"root\"}"),
-                new Request("user/delete", "{\"name\": \"client\"}"))) {
-            EtcdTlsCall call = etcd.callAnonymously("/v3/auth/" + request.path(), request.body());
-            if (!call.wasAnswered()) {
-                return Optional.of(call.answer());
+        for (GatewayRequest request : List.of(
+                GatewayRequest.deleteRole(ROOT),
+                GatewayRequest.deleteRole(CLIENT),
+                GatewayRequest.deleteUser(ROOT),
+                GatewayRequest.deleteUser(CLIENT))) {
+            GatewayAnswer answer = etcd.callAnonymously(request);
+            if (!answer.wasAnswered()) {
+                return Optional.of(answer.text());
             }
         }
-        List<Request> requests = new ArrayList<>(List.of(addRole("client")));
-        ClientRestriction.PERMISSIONS.forEach(
-                it -> requests.add(allowClients(it.writes() ? "WRITE" : "READ", it.from(), it.to())));
+        List<GatewayRequest> requests = new ArrayList<>(List.of(GatewayRequest.addRole(CLIENT)));
+        ClientRestriction.PERMISSIONS.forEach(it -> requests.add(GatewayRequest.grantPermission(CLIENT, it)));
         requests.addAll(List.of(
-                addUser("client"),
-                grantOwnRole("client"),
-                addRole("root"),
-                addUser("root"),
-                grantOwnRole("root"),
-                new Request("enable", "{}"),
-                addRole(ClientRestriction.MARK)));
-        return send(etcd, requests.toArray(Request[]::new));
+                GatewayRequest.addUserWithoutPassword(CLIENT),
+                GatewayRequest.grantRole(CLIENT, CLIENT),
+                GatewayRequest.addRole(ROOT),
+                GatewayRequest.addUserWithoutPassword(ROOT),
+                GatewayRequest.grantRole(ROOT, ROOT),
+                GatewayRequest.ENABLE_AUTHENTICATION,
+                GatewayRequest.addRole(ClientRestriction.MARK)));
+        return send(etcd, requests);
     }
 
-    private static Optional<String> send(LocalEtcdClient etcd, Request... requests) {
-        for (Request request : requests) {
-            EtcdTlsCall call = etcd.callAsRoot("/v3/auth/" + request.path(), request.body());
-            if (!LocalEtcdClient.isDone(call)) {
-                return Optional.of(call.answer());
+    private static Optional<String> send(LocalEtcdClient etcd, List<GatewayRequest> requests) {
+        for (GatewayRequest request : requests) {
+            GatewayAnswer answer = etcd.callAsRoot(request);
+            if (!answer.isDone()) {
+                return Optional.of(answer.text());
             }
         }
         return Optional.empty();
-    }
-
-    private static Request addRole(String name) {
-        return new Request("role/add", "{\"name\": \"%s\"}".formatted(name));
-    }
-
-    private static Request addUser(String name) {
-        return new Request("user/add", "{\"name\": \"%s\", \"options\": {\"no_password\": true}}".formatted(name));
-    }
-
-    private static Request grantOwnRole(String name) {
-        return new Request("user/grant", "{\"user\": \"%s\", \"role\": \"%s\"}".formatted(name, name));
-    }
-
-    private static Request allowClients(String access, String from, String to) {
-        return new Request(
-                "role/grant",
-                "{\"name\": \"client\", \"perm\": {\"permType\": \"%s\", \"key\": \"%s\", \"range_end\": \"%s\"}}"
-                        .formatted(access, base64(from), base64(to)));
-    }
-
-    private static String base64(String key) {
-        return Base64.getEncoder().encodeToString(key.getBytes(StandardCharsets.UTF_8));
     }
 }

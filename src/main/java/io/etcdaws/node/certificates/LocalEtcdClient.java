@@ -1,5 +1,11 @@
 package io.etcdaws.node.certificates;
 
+import io.etcdaws.platform.etcd.client.GatewayAnswer;
+import io.etcdaws.platform.etcd.client.GatewayRequest;
+import io.etcdaws.platform.files.FileErrors;
+import io.etcdaws.platform.etcd.credentials.ClientKeyManager;
+import java.security.GeneralSecurityException;
+import java.security.PrivateKey;
 import io.etcdaws.node.Machine;
 import io.etcdaws.node.StoredSetupOptions;
 import io.etcdaws.node.rules.certificates.InstalledPkiFiles;
@@ -10,7 +16,7 @@ import java.io.IOException;
 import java.util.Optional;
 import java.util.Set;
 
-/** Calls the etcd of this node, with the files that were read. */
+/** Calls an etcd, usually that of this node, with the certificate and the tokens of this node. */
 public record LocalEtcdClient(InstalledPkiFiles node, String endpoint) {
     /** The host and port at which setup has made this node's etcd answer HTTP. */
     public static String endpointOn(Machine machine) throws IOException {
@@ -26,8 +32,7 @@ public record LocalEtcdClient(InstalledPkiFiles node, String endpoint) {
     /** The page {@code /version}, or a text without versions if etcd does not answer. */
     public static String versions(Machine machine, String endpoint, boolean tls) throws IOException {
         return tls
-                ? EtcdTlsCall.get(new PkiDirectory(machine).read(), endpoint, "/version")
-                        .answer()
+                ? new LocalEtcdClient(new PkiDirectory(machine).read(), endpoint).callAnonymously(GatewayRequest.VERSION).text()
                 : Threads.await(JdkHttpCaller.fetch("http://" + endpoint + "/version"))
                         .orElse("");
     }
@@ -36,24 +41,30 @@ public record LocalEtcdClient(InstalledPkiFiles node, String endpoint) {
         return new LocalEtcdClient(context.installed(), context.etcd());
     }
 
-    EtcdTlsCall callAnonymously(String path, String body) {
-        return EtcdTlsCall.post(node, endpoint, path, body, Optional.empty());
+    GatewayAnswer callAnonymously(GatewayRequest request) {
+        return call(request, Optional.empty());
     }
 
     /** Tries each token, because etcd may use either key during a rotation. */
-    EtcdTlsCall callAsRoot(String path, String body) {
-        EtcdTlsCall call = new EtcdTlsCall("there is no token in " + PkiFile.TOKEN.path(), Set.of(), Optional.empty());
+    GatewayAnswer callAsRoot(GatewayRequest request) {
+        GatewayAnswer answer = GatewayAnswer.missing("there is no token in " + PkiFile.TOKEN.path());
         for (String token : node.content(PkiFile.TOKEN).lines().toList()) {
-            call = EtcdTlsCall.post(node, endpoint, path, body, Optional.of(token));
-            if (isDone(call)) {
+            answer = call(request, Optional.of(token));
+            if (answer.isDone()) {
                 break;
             }
         }
-        return call;
+        return answer;
     }
 
-    /** Another node may have made the same change. */
-    static boolean isDone(EtcdTlsCall call) {
-        return call.succeeded() || call.answer().contains("already exists");
+    GatewayAnswer call(GatewayRequest request, Optional<String> token) {
+        try {
+            PrivateKey key = X509Codec.key(node.content(PkiFile.NODE_KEY))
+                    .orElseThrow(() -> new IOException("cannot read a key in " + PkiFile.NODE_KEY.path()));
+            ClientKeyManager identity = new ClientKeyManager(X509Codec.certificates(node.content(PkiFile.NODE)), key);
+            return request.send(endpoint, identity, X509Codec.certificates(node.content(PkiFile.CA)), token);
+        } catch (IOException | GeneralSecurityException | IllegalArgumentException e) {
+            return GatewayAnswer.missing("cannot call " + endpoint + ": " + FileErrors.describe(e));
+        }
     }
 }

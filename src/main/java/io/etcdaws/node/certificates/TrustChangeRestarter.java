@@ -1,5 +1,7 @@
 package io.etcdaws.node.certificates;
 
+import io.etcdaws.platform.etcd.client.GatewayAnswer;
+import io.etcdaws.platform.etcd.client.GatewayRequest;
 import io.etcdaws.node.Machine;
 import io.etcdaws.node.ProgramRunner;
 import io.etcdaws.node.rules.certificates.EtcdTrust;
@@ -51,12 +53,11 @@ public record TrustChangeRestarter(CertificateContext context) {
     }
 
     /** Only the first token is from the current key. */
-    static EtcdTlsCall askTrust(InstalledPkiFiles node, String endpoint, String tokens) {
-        return EtcdTlsCall.post(
-                node, endpoint, "/v3/auth/role/list", "{}", tokens.lines().findFirst());
+    static GatewayAnswer askTrust(InstalledPkiFiles node, String endpoint, String tokens) {
+        return new LocalEtcdClient(node, endpoint).call(GatewayRequest.LIST_ROLES, tokens.lines().findFirst());
     }
 
-    static EtcdTrust trustOf(EtcdTlsCall call) {
-        return new EtcdTrust(call.signers(), call.succeeded());
+    static EtcdTrust trustOf(GatewayAnswer answer) {
+        return new EtcdTrust(answer.signers(), answer.succeeded());
     }
 }

@@ -22,9 +22,9 @@ class SearchedPhrasesTest {
 
     /** These read what etcd, AWS, HAProxy, a library, the system or the operator has written. */
     private static final String READERS = """
-            AwsCallException AwsGroupActions EtcdAuthEnabler CommandLineParser DataDamageRules DirectoryStore
+            AwsCallException AwsGroupActions CommandLineParser DataDamageRules DirectoryStore
             DurableFiles EffectiveEtcdOptions EtcdConnection EtcdErrorClassifier EtcdException EtcdExitErrorParser
-            LocalEtcdClient ProxyForwarder S3ErrorResponse UnreachableServerException AnswerLimits""";
+            ProxyForwarder S3ErrorResponse UnreachableServerException AnswerLimits""";
 
     /** Its {@code replace} writes a file. */
     private static final String WRITER = "DataDifferenceNote";

@@ -112,6 +112,15 @@ final class EtcdErrorClassifier {
                 || Stream.concat(NO_USER.stream(), OLD_TOKEN.stream()).anyMatch(message(reply)::contains);
     }
 
+    static boolean lacksUser(HttpReply reply) {
+        return NO_USER.stream().anyMatch(message(reply)::contains);
+    }
+
+    /** Whether the user or the role that the request adds is there. */
+    static boolean existsAlready(HttpReply reply) {
+        return message(reply).contains("already exists");
+    }
+
     /** Whether a login was refused because none is needed. */
     static boolean isAuthenticationOff(HttpReply reply) {
         return !reply.ok() && message(reply).contains("authentication is not enabled");

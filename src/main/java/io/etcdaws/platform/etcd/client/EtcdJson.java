@@ -1,5 +1,7 @@
 package io.etcdaws.platform.etcd.client;
 
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
@@ -79,6 +81,16 @@ record EtcdJson(JsonObject fields) {
         if (value) {
             fields.addProperty(field, true);
         }
+        return this;
+    }
+
+    /** etcd takes keys and values in Base64. */
+    EtcdJson putBytes(String field, String text) {
+        return put(field, Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8)));
+    }
+
+    EtcdJson put(String field, EtcdJson object) {
+        fields.add(field, object.fields());
         return this;
     }
 
