@@ -1,5 +1,6 @@
 package io.etcdaws.health;
 
+import io.etcdaws.platform.Json;
 import com.google.gson.Gson;
 import com.google.gson.JsonParseException;
 import io.etcdaws.backup.rules.RecorderState;
@@ -107,7 +108,7 @@ public record PeriodicModeStatus(
                     .flatMap(address -> JdkHttpCaller.fetch(
                                     "http://" + ManagementServer.formatAddress(address) + "/status")
                             .join())
-                    .map(page -> new Gson().fromJson(page, PeriodicModeStatus.class));
+                    .map(page -> Json.read(page, PeriodicModeStatus.class));
         } catch (JsonParseException _) {
             return Optional.empty(); // another program listens there
         }

@@ -213,9 +213,7 @@ public final class ManagementServer {
     }
 
     private static HttpResponse health(List<String> problems) {
-        JsonObject json = new JsonObject();
-        json.addProperty("ok", problems.isEmpty());
-        json.add("problems", Json.tree(problems));
-        return json(problems.isEmpty() ? 200 : 503, json + "\n");
+        record Health(boolean ok, List<String> problems) {}
+        return json(problems.isEmpty() ? 200 : 503, Json.line(new Health(problems.isEmpty(), problems)) + "\n");
     }
 }

@@ -1,5 +1,6 @@
 package io.etcdaws.node.certificates;
 
+import io.etcdaws.platform.Json;
 import com.google.gson.JsonObject;
 import io.etcdaws.model.advice.ManualPage;
 import io.etcdaws.model.advice.ProblemText;
@@ -20,6 +21,10 @@ import java.util.Optional;
 public record AuthorityIssuer(CertificateAuthority authority, Instant now) {
     /** So high that a token never becomes outdated when users or roles change. */
     private static final long AUTH_REVISION = (1L << 53) - 1;
+
+    private record TokenHeader(String alg, String typ) {}
+
+    private record TokenClaims(String username, long revision) {}
 
     public static CertificateAuthority newAuthority(Instant now) throws IOException {
         return new CertificateAuthority(
@@ -78,11 +83,7 @@ public record AuthorityIssuer(CertificateAuthority authority, Instant now) {
     }
 
     private static String token(String user, String key) throws IOException {
-        JsonObject claims = new JsonObject();
-        claims.addProperty("username", user);
-        claims.addProperty("revision", AUTH_REVISION);
-        String text = encode("{\"alg\":\"ES256\",\"typ\":\"JWT\"}".getBytes(StandardCharsets.UTF_8)) + "."
-                + encode(claims.toString().getBytes(StandardCharsets.UTF_8));
+        String text = encode(new TokenHeader("ES256", "JWT")) + "." + encode(new TokenClaims(user, AUTH_REVISION));
         try {
             Signature signature = Signature.getInstance("SHA256withECDSAinP1363Format");
             signature.initSign(
@@ -92,6 +93,10 @@ public record AuthorityIssuer(CertificateAuthority authority, Instant now) {
         } catch (GeneralSecurityException e) {
             throw new ProblemIOException(ProblemText.unchanged("cannot sign a token: " + e.getMessage()), e);
         }
+    }
+
+    private static String encode(Record part) {
+        return encode(Json.line(part).getBytes(StandardCharsets.UTF_8));
     }
 
     private static String encode(byte[] bytes) {

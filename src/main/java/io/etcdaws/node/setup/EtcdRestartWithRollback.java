@@ -89,7 +89,7 @@ final class EtcdRestartWithRollback {
     private void restart(SetupUndoLog undoLog) throws IOException, CommandFailedException {
         LauncherCommandRunner commands = new LauncherCommandRunner(host, options);
         long old = host.systemd().etcdProcess();
-        Optional<EtcdVersion> oldVersion = RunningEtcd.version(host, tls, "etcdserver");
+        Optional<EtcdVersion> oldVersion = RunningEtcd.version(host, tls, RunningEtcd.Versions::etcdserver);
         if (restart == EtcdRestartKind.FOR_VERSION) {
             ProgramRunner.Result saved = commands.saveSnapshot();
             if (!saved.succeeded()) {
@@ -128,7 +128,7 @@ final class EtcdRestartWithRollback {
 
     private Fix advice(Optional<EtcdVersion> oldVersion) {
         return Fix.of("do not upgrade another node until this command reports no problems", EtcdAwsCommand.DOCTOR)
-                .then(EtcdRollbackRules.advice(restart, oldVersion, RunningEtcd.version(host, tls, "etcdcluster")));
+                .then(EtcdRollbackRules.advice(restart, oldVersion, RunningEtcd.version(host, tls, RunningEtcd.Versions::etcdcluster)));
     }
 
     private EtcdRollbackRules.Look look() throws IOException {

@@ -1,5 +1,9 @@
 package io.etcdaws.node.setup;
 
+import org.jspecify.annotations.Nullable;
+import java.util.function.Function;
+import com.google.gson.JsonParseException;
+import io.etcdaws.platform.Json;
 import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.ProblemText;
@@ -52,11 +56,15 @@ public record RunningEtcd(SetupHost host, long process) {
         return Optional.empty();
     }
 
-    /** The field is etcdserver or etcdcluster. Empty if etcd does not tell. */
-    static Optional<EtcdVersion> version(SetupHost host, TlsMode tls, String field) {
+    /** The page {@code /version}. */
+    record Versions(@Nullable String etcdserver, @Nullable String etcdcluster) {}
+
+    /** Empty if etcd does not tell. */
+    static Optional<EtcdVersion> version(SetupHost host, TlsMode tls, Function<Versions, @Nullable String> field) {
         try {
-            return versionIn(host.cloud().etcdVersions(tls), "\"" + field + "\": ?\"");
-        } catch (IOException _) {
+            return Optional.ofNullable(field.apply(Json.read(host.cloud().etcdVersions(tls), Versions.class)))
+                    .flatMap(RunningEtcd::minorVersionIn);
+        } catch (IOException | JsonParseException _) {
             return Optional.empty();
         }
     }
@@ -139,7 +147,7 @@ public record RunningEtcd(SetupHost host, long process) {
                     Fix.of(
                             "use another release of etcd. To install this one without a restart, leave out --restart-etcd"));
         }
-        Optional<EtcdVersion> cluster = version(host, tls, "etcdcluster");
+        Optional<EtcdVersion> cluster = version(host, tls, Versions::etcdcluster);
         if (cluster.isEmpty()) {
             host.say("warning: etcd does not tell the version of its cluster, so it is unknown whether etcd "
                     + version.get() + " can run there");
@@ -153,8 +161,8 @@ public record RunningEtcd(SetupHost host, long process) {
         return host.programs().run(List.of(etcd.toString(), "--version"), Map.of("ETCD_UNSUPPORTED_ARCH", "arm64"));
     }
 
-    private static Optional<EtcdVersion> versionIn(String text, String before) {
-        return Pattern.compile("(?:" + before + ")(\\d+\\.\\d+)")
+    private static Optional<EtcdVersion> minorVersionIn(String text) {
+        return Pattern.compile("^(\\d+\\.\\d+)")
                 .matcher(text)
                 .results()
                 .findFirst()

@@ -24,8 +24,8 @@ record UnfinishedTakeOver(
     static Optional<UnfinishedTakeOver> read(SetupHost host) throws IOException {
         Optional<String> text = host.machine().read(TakenOverUnit.UNFINISHED);
         try {
-            Optional<UnfinishedTakeOver> found = text.map(it -> new Gson().fromJson(it, UnfinishedTakeOver.class));
-            if (text.isPresent() && found.filter(UnfinishedTakeOver::isComplete).isEmpty()) {
+            Optional<UnfinishedTakeOver> found = text.map(it -> Json.read(it, UnfinishedTakeOver.class));
+            if (found.isPresent() && !found.get().isComplete()) {
                 throw new JsonParseException("a field is missing");
             }
             return found;

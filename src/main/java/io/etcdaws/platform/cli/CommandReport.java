@@ -1,5 +1,7 @@
 package io.etcdaws.platform.cli;
 
+import io.etcdaws.model.advice.Fix;
+import java.util.Map;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import io.etcdaws.model.advice.Problem;
@@ -23,7 +25,9 @@ public record CommandReport(String text, JsonElement json, ExitCode exitCode, Op
     public static final CommandReport NOTHING =
             new CommandReport("", new JsonObject(), ExitCode.DONE, Optional.empty());
 
-    /** The value is a record, a map, a list or a {@link JsonElement}. Its fields must not be {@code Optional}. */
+    private record Failure(String error, String cause, List<Fix.Shown> advice, int exitCode) {}
+
+    /** The value is a record, a map, a list or a {@link JsonElement}. */
     public static CommandReport of(String text, Object value) {
         String lines = text.isEmpty() || text.endsWith("\n") ? text : text + "\n";
         return new CommandReport(lines, Json.tree(value), ExitCode.DONE, Optional.empty());
@@ -56,14 +60,12 @@ public record CommandReport(String text, JsonElement json, ExitCode exitCode, Op
 
     /** Adds a line to the text, and the field {@code warning} to the JSON, which must be an object. */
     public CommandReport withWarning(String warning) {
-        JsonObject marked = json.getAsJsonObject().deepCopy();
-        marked.addProperty("warning", warning);
+        JsonElement marked = Json.merged(json, Map.of("warning", warning));
         return new CommandReport(text + "warning: " + warning + "\n", marked, exitCode, problem);
     }
 
     public CommandReport ofDryRun() {
-        JsonObject marked = json.getAsJsonObject().deepCopy();
-        marked.addProperty("dryRun", true);
+        JsonElement marked = Json.merged(json, Map.of("dryRun", true));
         return new CommandReport(text + "nothing was changed\n", marked, exitCode, problem);
     }
 
@@ -74,13 +76,10 @@ public record CommandReport(String text, JsonElement json, ExitCode exitCode, Op
         if (format == OutputFormat.JSON_STREAM && json.isJsonArray()) {
             return json.getAsJsonArray().asList().stream().map(Json::text).collect(Collectors.joining());
         }
-        JsonElement document = json.deepCopy();
-        if (document instanceof JsonObject object && problem.isPresent()) {
-            object.addProperty("error", problem.get().toString());
-            object.addProperty("cause", problem.get().text());
-            object.add("advice", Json.tree(problem.get().fix().shown()));
-            object.addProperty("exitCode", exitCode.code());
-        }
-        return Json.text(document);
+        return Json.text(json.isJsonObject() && problem.isPresent() ? Json.merged(json, failure(problem.get())) : json);
+    }
+
+    private Failure failure(Problem why) {
+        return new Failure(why.toString(), why.text(), why.fix().shown(), exitCode.code());
     }
 }
