@@ -1,7 +1,5 @@
 package io.etcdaws.health;
 
-import io.etcdaws.platform.Json;
-import com.google.gson.Gson;
 import com.google.gson.JsonParseException;
 import io.etcdaws.backup.rules.RecorderState;
 import io.etcdaws.backup.rules.RecordingHealth;
@@ -14,6 +12,7 @@ import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.check.Finding;
 import io.etcdaws.model.etcd.MemberId;
+import io.etcdaws.platform.Json;
 import io.etcdaws.platform.config.Settings;
 import io.etcdaws.platform.http.JdkHttpCaller;
 import java.time.Duration;

@@ -1,8 +1,8 @@
 package io.etcdaws.maintenance;
 
-import io.etcdaws.maintenance.rules.MaintenanceStep.OfDefragmentation;
 import io.etcdaws.maintenance.rules.DefragmentationRules;
 import io.etcdaws.maintenance.rules.MaintenanceStep;
+import io.etcdaws.maintenance.rules.MaintenanceStep.OfDefragmentation;
 import io.etcdaws.membership.ClusterAccess;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.etcd.MemberId;

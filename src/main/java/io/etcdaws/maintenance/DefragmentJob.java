@@ -1,8 +1,7 @@
 package io.etcdaws.maintenance;
 
-import io.etcdaws.maintenance.rules.MaintenanceStep.OfDefragmentation;
 import io.etcdaws.maintenance.rules.DefragmentationSchedule;
-import io.etcdaws.maintenance.rules.MaintenanceStep;
+import io.etcdaws.maintenance.rules.MaintenanceStep.OfDefragmentation;
 import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.model.Observation;
 import io.etcdaws.platform.config.Settings;

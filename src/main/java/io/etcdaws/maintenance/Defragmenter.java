@@ -1,11 +1,10 @@
 package io.etcdaws.maintenance;
 
 import io.etcdaws.maintenance.rules.DefragmentationDiskSpace;
-import io.etcdaws.maintenance.rules.MaintenanceStep.EndAlarm;
-import io.etcdaws.maintenance.rules.MaintenanceStep.Defragment;
-import io.etcdaws.maintenance.rules.MaintenanceStep.OfDefragmentation;
-import io.etcdaws.maintenance.rules.MaintenanceStep;
 import io.etcdaws.maintenance.rules.MaintenanceStep.Action;
+import io.etcdaws.maintenance.rules.MaintenanceStep.Defragment;
+import io.etcdaws.maintenance.rules.MaintenanceStep.EndAlarm;
+import io.etcdaws.maintenance.rules.MaintenanceStep.OfDefragmentation;
 import io.etcdaws.maintenance.rules.MaintenanceStep.TransferLeadership;
 import io.etcdaws.maintenance.rules.MaintenanceStep.Wait;
 import io.etcdaws.model.Observation;
@@ -130,11 +129,13 @@ public record Defragmenter(
 
     /** Blocks until the step has been taken. */
     public void take(Action step, Observation seen) {
-        EtcdException.await(switch (step) {
-            case TransferLeadership(Member leader, Member to) -> client.transferLeadership(endpoint(leader, seen), to.id());
-            case Defragment(Member member, _) -> client.defragment(endpoint(member, seen));
-            case EndAlarm() -> client.endNoSpace(voter(seen));
-        });
+        EtcdException.await(
+                switch (step) {
+                    case TransferLeadership(Member leader, Member to) ->
+                        client.transferLeadership(endpoint(leader, seen), to.id());
+                    case Defragment one -> client.defragment(endpoint(one.member(), seen));
+                    case EndAlarm() -> client.endNoSpace(voter(seen));
+                });
     }
 
     /** One of the voters, all of which serve whenever a step is due. */

@@ -112,7 +112,8 @@ final class EtcdRestarter implements AutoCloseable {
                 endEtcd();
                 session.say("waiting until etcd is healthy again");
             }
-            case MaintenanceStep.TransferLeadership transfer -> DefragCommand.defragmenter(session).take(transfer, seen);
+            case MaintenanceStep.TransferLeadership transfer ->
+                DefragCommand.defragmenter(session).take(transfer, seen);
         }
         taken.add(step.action().toString());
         return step.then();

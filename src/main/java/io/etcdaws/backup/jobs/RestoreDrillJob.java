@@ -1,6 +1,5 @@
 package io.etcdaws.backup.jobs;
 
-import io.etcdaws.model.time.Backoff;
 import io.etcdaws.backup.rules.BackupStatus;
 import io.etcdaws.backup.rules.DrillSchedule;
 import io.etcdaws.backup.rules.ExtraSnapshotRequest;
@@ -17,11 +16,11 @@ import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.check.Finding;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.SnapshotId;
+import io.etcdaws.model.time.Backoff;
 import io.etcdaws.model.time.MonotonicTime;
 import io.etcdaws.platform.jobs.JobFailure;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;

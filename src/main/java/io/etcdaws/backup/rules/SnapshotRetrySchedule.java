@@ -1,9 +1,9 @@
 package io.etcdaws.backup.rules;
 
 import io.etcdaws.model.time.Backoff;
-import java.util.List;
-import java.util.Collections;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 
 /**
  * When a node tries again to save a snapshot that the backup is waiting for. Each attempt tests the store first, so an outage costs only

@@ -4,7 +4,6 @@ import static io.etcdaws.health.page.PageResponses.json;
 import static io.etcdaws.health.page.PageResponses.text;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import com.google.gson.JsonObject;
 import io.etcdaws.health.page.PageResponses;
 import io.etcdaws.health.page.PageView;
 import io.etcdaws.platform.Json;

@@ -1,11 +1,11 @@
 package io.etcdaws.maintenance.rules;
 
-import io.etcdaws.maintenance.rules.MaintenanceStep.Wait;
-import io.etcdaws.maintenance.rules.MaintenanceStep.Nothing;
-import io.etcdaws.maintenance.rules.MaintenanceStep.EndAlarm;
-import io.etcdaws.maintenance.rules.MaintenanceStep.TransferLeadership;
 import io.etcdaws.maintenance.rules.MaintenanceStep.Defragment;
+import io.etcdaws.maintenance.rules.MaintenanceStep.EndAlarm;
+import io.etcdaws.maintenance.rules.MaintenanceStep.Nothing;
 import io.etcdaws.maintenance.rules.MaintenanceStep.OfDefragmentation;
+import io.etcdaws.maintenance.rules.MaintenanceStep.TransferLeadership;
+import io.etcdaws.maintenance.rules.MaintenanceStep.Wait;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.ObservationText;
@@ -51,15 +51,16 @@ public record DefragmentationDiskSpace(Map<MemberId, Long> measured, Set<MemberI
     /** The member that the step defragments, or prepares for a defragmentation. */
     public static Optional<Member> needingRoom(OfDefragmentation step) {
         return switch (step) {
-            case Defragment(Member member, _) -> Optional.of(member);
-            case TransferLeadership(Member leader, _) -> Optional.of(leader);
+            case Defragment one -> Optional.of(one.member());
+            case TransferLeadership move -> Optional.of(move.leader());
             case EndAlarm _, Nothing _, Wait _ -> Optional.empty();
         };
     }
 
     /** The step, or a wait if it would lead to a full disk. */
     public OfDefragmentation allow(OfDefragmentation step, Observation seen) {
-        return needingRoom(step).flatMap(member -> ObservedCluster.in(seen).flatMap(cluster -> shortage(member, cluster.view())))
+        return needingRoom(step)
+                .flatMap(member -> ObservedCluster.in(seen).flatMap(cluster -> shortage(member, cluster.view())))
                 .<OfDefragmentation>map(why -> new Wait(why + ". To fix: " + FIX))
                 .orElse(step);
     }

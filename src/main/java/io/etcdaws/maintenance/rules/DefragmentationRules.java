@@ -1,9 +1,9 @@
 package io.etcdaws.maintenance.rules;
 
-import io.etcdaws.maintenance.rules.MaintenanceStep.OfDefragmentation;
 import io.etcdaws.maintenance.rules.MaintenanceStep.Defragment;
 import io.etcdaws.maintenance.rules.MaintenanceStep.EndAlarm;
 import io.etcdaws.maintenance.rules.MaintenanceStep.Nothing;
+import io.etcdaws.maintenance.rules.MaintenanceStep.OfDefragmentation;
 import io.etcdaws.maintenance.rules.MaintenanceStep.TransferLeadership;
 import io.etcdaws.maintenance.rules.MaintenanceStep.Wait;
 import io.etcdaws.model.ClusterView;

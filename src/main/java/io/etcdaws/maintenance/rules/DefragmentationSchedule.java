@@ -1,9 +1,9 @@
 package io.etcdaws.maintenance.rules;
 
-import io.etcdaws.maintenance.rules.MaintenanceStep.Nothing;
-import io.etcdaws.maintenance.rules.MaintenanceStep.Wait;
 import io.etcdaws.maintenance.rules.MaintenanceStep.Action;
+import io.etcdaws.maintenance.rules.MaintenanceStep.Nothing;
 import io.etcdaws.maintenance.rules.MaintenanceStep.OfDefragmentation;
+import io.etcdaws.maintenance.rules.MaintenanceStep.Wait;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.time.MonotonicTime;
 import java.time.Duration;
@@ -49,7 +49,8 @@ public record DefragmentationSchedule(Duration interval, MonotonicTime nextCheck
         return switch (step) {
             case Action _ -> new DefragmentationSchedule(interval, nextCheck, true);
             case Wait _
-            when DefragmentationRules.isFull(seen) -> new DefragmentationSchedule(interval, MonotonicTime.LONG_AGO, false);
+            when DefragmentationRules.isFull(seen) ->
+                new DefragmentationSchedule(interval, MonotonicTime.LONG_AGO, false);
             case Wait _, Nothing _ -> new DefragmentationSchedule(interval, nextCheck, false);
         };
     }

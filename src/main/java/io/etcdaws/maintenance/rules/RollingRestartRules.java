@@ -1,7 +1,7 @@
 package io.etcdaws.maintenance.rules;
 
-import io.etcdaws.maintenance.rules.MaintenanceStep.RestartAction;
 import io.etcdaws.maintenance.rules.MaintenanceStep.OfRestart;
+import io.etcdaws.maintenance.rules.MaintenanceStep.RestartAction;
 import io.etcdaws.maintenance.rules.MaintenanceStep.RestartEtcd;
 import io.etcdaws.maintenance.rules.MaintenanceStep.TransferLeadership;
 import io.etcdaws.maintenance.rules.MaintenanceStep.Wait;

@@ -1,8 +1,8 @@
 package io.etcdaws.membership.observe;
 
 import io.etcdaws.platform.aws.AwsCallException;
-import io.etcdaws.platform.aws.AwsSettings;
 import io.etcdaws.platform.aws.AwsRetryPause;
+import io.etcdaws.platform.aws.AwsSettings;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;

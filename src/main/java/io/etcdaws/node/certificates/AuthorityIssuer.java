@@ -1,12 +1,11 @@
 package io.etcdaws.node.certificates;
 
-import io.etcdaws.platform.Json;
-import com.google.gson.JsonObject;
 import io.etcdaws.model.advice.ManualPage;
 import io.etcdaws.model.advice.ProblemText;
 import io.etcdaws.node.rules.certificates.CertificateAuthority;
 import io.etcdaws.node.rules.certificates.ClientCredentials;
 import io.etcdaws.node.rules.certificates.PemSection;
+import io.etcdaws.platform.Json;
 import io.etcdaws.platform.ProblemIOException;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

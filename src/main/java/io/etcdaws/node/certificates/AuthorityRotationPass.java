@@ -1,9 +1,5 @@
 package io.etcdaws.node.certificates;
 
-import io.etcdaws.platform.etcd.client.GatewayAnswer;
-import io.etcdaws.platform.etcd.client.GatewayRequest;
-import com.google.gson.JsonArray;
-import com.google.gson.JsonElement;
 import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.ManualPage;
@@ -16,11 +12,12 @@ import io.etcdaws.node.rules.certificates.PkiFile;
 import io.etcdaws.node.rules.certificates.TlsSource;
 import io.etcdaws.node.rules.certificates.TlsSourceContent;
 import io.etcdaws.platform.ProblemIOException;
+import io.etcdaws.platform.etcd.client.GatewayAnswer;
+import io.etcdaws.platform.etcd.client.GatewayRequest;
 import io.etcdaws.platform.os.Threads;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /** Stores the next pass of a rotation in the authority's source. Each node then applies it by itself. */
 public record AuthorityRotationPass(CertificateContext context) {

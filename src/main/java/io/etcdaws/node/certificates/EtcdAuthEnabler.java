@@ -1,18 +1,14 @@
 package io.etcdaws.node.certificates;
 
-import io.etcdaws.platform.etcd.client.GatewayAnswer;
-import io.etcdaws.platform.etcd.client.GatewayRequest;
-import com.google.gson.JsonElement;
-import com.google.gson.JsonPrimitive;
 import io.etcdaws.model.advice.ProblemText;
 import io.etcdaws.platform.ProblemIOException;
 import io.etcdaws.platform.etcd.ClientRestriction;
+import io.etcdaws.platform.etcd.client.GatewayAnswer;
+import io.etcdaws.platform.etcd.client.GatewayRequest;
 import io.etcdaws.platform.os.Retry;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 

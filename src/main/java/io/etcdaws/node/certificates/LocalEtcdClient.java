@@ -1,20 +1,19 @@
 package io.etcdaws.node.certificates;
 
-import io.etcdaws.platform.etcd.client.GatewayAnswer;
-import io.etcdaws.platform.etcd.client.GatewayRequest;
-import io.etcdaws.platform.files.FileErrors;
-import io.etcdaws.platform.etcd.credentials.ClientKeyManager;
-import java.security.GeneralSecurityException;
-import java.security.PrivateKey;
 import io.etcdaws.node.Machine;
 import io.etcdaws.node.StoredSetupOptions;
 import io.etcdaws.node.rules.certificates.InstalledPkiFiles;
 import io.etcdaws.node.rules.certificates.PkiFile;
+import io.etcdaws.platform.etcd.client.GatewayAnswer;
+import io.etcdaws.platform.etcd.client.GatewayRequest;
+import io.etcdaws.platform.etcd.credentials.ClientKeyManager;
+import io.etcdaws.platform.files.FileErrors;
 import io.etcdaws.platform.http.JdkHttpCaller;
 import io.etcdaws.platform.os.Threads;
 import java.io.IOException;
+import java.security.GeneralSecurityException;
+import java.security.PrivateKey;
 import java.util.Optional;
-import java.util.Set;
 
 /** Calls an etcd, usually that of this node, with the certificate and the tokens of this node. */
 public record LocalEtcdClient(InstalledPkiFiles node, String endpoint) {
@@ -32,7 +31,9 @@ public record LocalEtcdClient(InstalledPkiFiles node, String endpoint) {
     /** The page {@code /version}, or a text without versions if etcd does not answer. */
     public static String versions(Machine machine, String endpoint, boolean tls) throws IOException {
         return tls
-                ? new LocalEtcdClient(new PkiDirectory(machine).read(), endpoint).callAnonymously(GatewayRequest.VERSION).text()
+                ? new LocalEtcdClient(new PkiDirectory(machine).read(), endpoint)
+                        .callAnonymously(GatewayRequest.VERSION)
+                        .text()
                 : Threads.await(JdkHttpCaller.fetch("http://" + endpoint + "/version"))
                         .orElse("");
     }

@@ -1,7 +1,5 @@
 package io.etcdaws.node.certificates;
 
-import io.etcdaws.platform.etcd.client.GatewayAnswer;
-import io.etcdaws.platform.etcd.client.GatewayRequest;
 import io.etcdaws.node.Machine;
 import io.etcdaws.node.ProgramRunner;
 import io.etcdaws.node.rules.certificates.EtcdTrust;
@@ -9,6 +7,8 @@ import io.etcdaws.node.rules.certificates.InstalledPkiFiles;
 import io.etcdaws.node.rules.certificates.PemSection;
 import io.etcdaws.node.rules.certificates.PkiFile;
 import io.etcdaws.node.rules.certificates.TrustRestartRules;
+import io.etcdaws.platform.etcd.client.GatewayAnswer;
+import io.etcdaws.platform.etcd.client.GatewayRequest;
 import java.io.IOException;
 import java.util.Optional;
 
@@ -54,7 +54,8 @@ public record TrustChangeRestarter(CertificateContext context) {
 
     /** Only the first token is from the current key. */
     static GatewayAnswer askTrust(InstalledPkiFiles node, String endpoint, String tokens) {
-        return new LocalEtcdClient(node, endpoint).call(GatewayRequest.LIST_ROLES, tokens.lines().findFirst());
+        return new LocalEtcdClient(node, endpoint)
+                .call(GatewayRequest.LIST_ROLES, tokens.lines().findFirst());
     }
 
     static EtcdTrust trustOf(GatewayAnswer answer) {

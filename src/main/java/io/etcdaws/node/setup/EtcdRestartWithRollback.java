@@ -128,7 +128,8 @@ final class EtcdRestartWithRollback {
 
     private Fix advice(Optional<EtcdVersion> oldVersion) {
         return Fix.of("do not upgrade another node until this command reports no problems", EtcdAwsCommand.DOCTOR)
-                .then(EtcdRollbackRules.advice(restart, oldVersion, RunningEtcd.version(host, tls, RunningEtcd.Versions::etcdcluster)));
+                .then(EtcdRollbackRules.advice(
+                        restart, oldVersion, RunningEtcd.version(host, tls, RunningEtcd.Versions::etcdcluster)));
     }
 
     private EtcdRollbackRules.Look look() throws IOException {

@@ -1,9 +1,6 @@
 package io.etcdaws.node.setup;
 
-import org.jspecify.annotations.Nullable;
-import java.util.function.Function;
 import com.google.gson.JsonParseException;
-import io.etcdaws.platform.Json;
 import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.ProblemText;
@@ -14,6 +11,7 @@ import io.etcdaws.node.rules.setup.NodePaths;
 import io.etcdaws.node.rules.setup.SystemdUnits;
 import io.etcdaws.node.rules.setup.TlsMode;
 import io.etcdaws.platform.CommandFailedException;
+import io.etcdaws.platform.Json;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryIteratorException;
@@ -25,8 +23,10 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** Looks at the process of etcd, which is 0 if there is none. Changes nothing. */
 public record RunningEtcd(SetupHost host, long process) {

@@ -1,6 +1,5 @@
 package io.etcdaws.node.takeover;
 
-import com.google.gson.Gson;
 import com.google.gson.JsonParseException;
 import io.etcdaws.model.advice.ManualPage;
 import io.etcdaws.node.Machine.Access;

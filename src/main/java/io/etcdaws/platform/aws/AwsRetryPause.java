@@ -1,7 +1,7 @@
 package io.etcdaws.platform.aws;
 
-import io.etcdaws.model.time.Backoff;
 import io.etcdaws.model.ObservationText;
+import io.etcdaws.model.time.Backoff;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.random.RandomGenerator;

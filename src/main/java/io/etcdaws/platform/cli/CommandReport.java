@@ -1,15 +1,15 @@
 package io.etcdaws.platform.cli;
 
-import io.etcdaws.model.advice.Fix;
-import java.util.Map;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
+import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.Json;
 import io.etcdaws.platform.files.FileErrors;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;

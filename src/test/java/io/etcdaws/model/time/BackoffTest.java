@@ -14,8 +14,14 @@ class BackoffTest {
 
     private static void assertPauses(List<Long> millis, Backoff backoff) {
         List<Duration> expected = millis.stream().map(Duration::ofMillis).toList();
-        assertEquals(expected, IntStream.rangeClosed(1, millis.size()).mapToObj(backoff::after).toList());
-        assertEquals(expected, Stream.iterate(backoff.first(), backoff::next).limit(millis.size()).toList());
+        assertEquals(
+                expected,
+                IntStream.rangeClosed(1, millis.size()).mapToObj(backoff::after).toList());
+        assertEquals(
+                expected,
+                Stream.iterate(backoff.first(), backoff::next)
+                        .limit(millis.size())
+                        .toList());
     }
 
     @Test

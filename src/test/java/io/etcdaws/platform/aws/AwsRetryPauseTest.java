@@ -28,7 +28,8 @@ class AwsRetryPauseTest {
 
     @Test
     void doesNotWaitIfTheBaseIsZero() {
-        assertEquals(Duration.ZERO, new AwsRetryPause(Duration.ZERO, Duration.ZERO).after(3, true, new SplittableRandom(1)));
+        assertEquals(
+                Duration.ZERO, new AwsRetryPause(Duration.ZERO, Duration.ZERO).after(3, true, new SplittableRandom(1)));
     }
 
     @Test

@@ -104,7 +104,11 @@ class SlotsTest {
 
     @Test
     void anotherAnswerIsNeverAnEmptyList() {
-        for (String answer : List.of("", "Permission denied\n", TABLE.substring(0, TABLE.length() - 20), TABLE.replace("reads,", "other,"))) {
+        for (String answer : List.of(
+                "",
+                "Permission denied\n",
+                TABLE.substring(0, TABLE.length() - 20),
+                TABLE.replace("reads,", "other,"))) {
             assertThrows(IllegalArgumentException.class, () -> HaproxyServerSlot.parse(answer), answer);
         }
     }

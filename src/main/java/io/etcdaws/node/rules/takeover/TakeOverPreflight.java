@@ -14,7 +14,6 @@ import io.etcdaws.model.etcd.MemberId;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;

@@ -48,7 +48,9 @@ public final class GatewayRequest {
     }
 
     public static GatewayRequest addUserWithoutPassword(String user) {
-        return post("/auth/user/add", new EtcdJson().put("name", user).put("options", new EtcdJson().put("no_password", true)));
+        return post(
+                "/auth/user/add",
+                new EtcdJson().put("name", user).put("options", new EtcdJson().put("no_password", true)));
     }
 
     public static GatewayRequest deleteUser(String user) {
@@ -66,6 +68,7 @@ public final class GatewayRequest {
         String url = "https://" + endpoint + path;
         JdkHttpCaller.Answer answer = JdkHttpCaller.send(url, Optional.of(identity.trusting(authorities)), body, token);
         HttpReply reply = new HttpReply(url, answer.status(), Optional.empty(), Optional.empty(), answer.body());
-        return new GatewayAnswer(answer.body().strip(), Optional.of(reply), identity.acceptedSigners(), answer.certificate());
+        return new GatewayAnswer(
+                answer.body().strip(), Optional.of(reply), identity.acceptedSigners(), answer.certificate());
     }
 }
