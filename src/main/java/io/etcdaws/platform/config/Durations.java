@@ -7,6 +7,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** The durations of the configuration and the command line. */
 public final class Durations {
@@ -28,6 +29,16 @@ public final class Durations {
     /** Empty if the text is not an allowed duration. */
     public static Optional<Duration> parse(String text) {
         return parseAnyLength(text).filter(it -> it.compareTo(LONGEST) <= 0);
+    }
+
+    /** Spells a duration exactly, and as an operator types it, such as {@code 90s}. */
+    static String spell(Duration duration) {
+        long nanos = duration.toNanos();
+        String name = Stream.of("d", "h", "m", "s", "ms")
+                .filter(it -> nanos % unit(it).toNanos() == 0)
+                .findFirst()
+                .orElse("ns");
+        return nanos / unit(name).toNanos() + name;
     }
 
     /** {@code 1M} is a month for systemd and Grafana, and a minute for {@link #parse}. In {@code 1H30M}, its place makes it clear. */

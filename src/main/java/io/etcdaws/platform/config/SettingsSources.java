@@ -6,12 +6,10 @@ import com.typesafe.config.ConfigObject;
 import com.typesafe.config.ConfigUtil;
 import com.typesafe.config.ConfigValueFactory;
 import com.typesafe.config.ConfigValueType;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -45,8 +43,10 @@ final class SettingsSources {
     /** An unreadable file or an unknown key causes a {@link ConfigurationException}. */
     SettingsReader read(CommandLineOverrides overrides, Map<String, String> environment) {
         List<ConfiguredValue> values = new ArrayList<>(new EnvironmentVariables(environment).given(keys));
-        Optional<Duration> timeout = overrides.timeout();
-        timeout.ifPresent(it -> values.add(new ConfiguredValue("once.timeout", it.toString(), "option --timeout")));
+        overrides
+                .timeout()
+                .map(Durations::spell)
+                .ifPresent(it -> values.add(new ConfiguredValue("once.timeout", it, "option --timeout")));
         overrides
                 .group()
                 .ifPresent(group -> Map.of("proxy.group", group, "proxy.by-tag", "false", "group.name", "")

@@ -36,6 +36,13 @@ final class DurationsTest {
     })
     void areReadAsPeopleSpellThem(String text, Duration duration) {
         assertEquals(Optional.of(duration), Durations.parse(text));
+        assertEquals(Optional.of(duration), Durations.parse(Durations.spell(duration)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"500ms", "5s", "90s", "5m", "36h", "30d"})
+    void areSpelledAsPeopleTypeThem(String text) {
+        assertEquals(text, Durations.spell(Durations.parse(text).orElseThrow()));
     }
 
     @ParameterizedTest

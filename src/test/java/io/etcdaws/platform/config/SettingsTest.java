@@ -217,6 +217,22 @@ final class SettingsTest {
         assertEquals(Optional.of("c1"), settings.policy().bootstrap().givenUp());
     }
 
+    @Test
+    void quotesATimeoutOfTheCommandLineAsItWasTyped() {
+        CommandLineOverrides overrides = new CommandLineOverrides(
+                ReconcileSettings.Mode.ONCE,
+                false,
+                Optional.empty(),
+                Optional.of(Duration.ofSeconds(5)),
+                Optional.empty(),
+                false,
+                Optional.empty());
+
+        String warnings = Settings.load(overrides, Map.of()).warnings().toString();
+
+        assertTrue(warnings.contains("is '5s' (option --timeout)"), warnings);
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"false", "No", "off", "0", "", "  "})
     void acceptsAPlainNoForTheTag(String value) {
