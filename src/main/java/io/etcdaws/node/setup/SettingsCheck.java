@@ -1,5 +1,7 @@
 package io.etcdaws.node.setup;
 
+import static java.util.function.Predicate.not;
+
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.advice.ProblemText;
 import io.etcdaws.node.rules.certificates.PkiFile;
@@ -16,6 +18,7 @@ import io.etcdaws.platform.config.ConfigurationException;
 import io.etcdaws.platform.config.EnvironmentFile;
 import io.etcdaws.platform.config.ReconcileSettings.Mode;
 import io.etcdaws.platform.config.Settings;
+import io.etcdaws.platform.config.SimilarNameFinder;
 import io.etcdaws.platform.etcd.credentials.CredentialFiles;
 import io.etcdaws.platform.etcd.credentials.CredentialsException;
 import io.etcdaws.platform.files.AtomicFile;
@@ -24,6 +27,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -118,16 +122,50 @@ public record SettingsCheck(SetupHost host, SetupOptions options, TlsMode tls) {
         Map<String, String> changed = new TreeMap<>(all);
         changed.keySet().retainAll(options.etcdSettings().keySet());
         new InstalledSettings(host).in(NodePaths.ETCD_SETTINGS).forEach(changed::remove);
+        options.settings().keySet().stream()
+                .filter(name -> isOnlyForEtcd(name) && !all.containsKey(name))
+                .filter(name ->
+                        options.setting(name).filter(not(String::isEmpty)).isPresent())
+                .forEach(name -> host.say("warning: " + name
+                        + " has no effect, because --set is for etcd-aws. Give a setting of etcd with --etcd-set"));
         if (changed.isEmpty() || !Files.isRegularFile(etcd)) {
             return;
         }
         try (Stream<String> lines = Files.lines(etcd, StandardCharsets.ISO_8859_1)) {
             EtcdHelp help = EtcdHelp.of(lines.filter(line -> line.startsWith("  --")));
-            Optional<String> why = help.names().isEmpty() ? Optional.empty() : help.whyRefused(changed.keySet(), all);
+            if (help.names().isEmpty()) {
+                return;
+            }
+            Optional<String> why = help.whyRefused(changed.keySet(), all);
             if (why.isPresent()) {
                 throw refusal(why.get());
             }
+            for (String name : changed.keySet()) {
+                if (isOnlyForEtcd(name) && !help.knows(name)) {
+                    refuseTypoOrWarn(name, help);
+                }
+            }
         }
+    }
+
+    private static boolean isOnlyForEtcd(String name) {
+        return name.startsWith("ETCD_") && !Settings.reads(name);
+    }
+
+    /** One launch template can serve several releases of etcd, so a name that another release may have must not fail a boot. */
+    private void refuseTypoOrWarn(String name, EtcdHelp help) throws UsageException {
+        String unknown = describeUnknown(name, help);
+        if (SimilarNameFinder.mistyped(name, help.names()).isPresent()) {
+            throw new UsageException(Problem.of(ProblemText.unchangedBecause(unknown)));
+        }
+        host.say("warning: " + unknown);
+    }
+
+    /** Says that etcd has no such setting, and which one the operator may mean. */
+    public static String describeUnknown(String name, EtcdHelp help) {
+        String own = name.replaceFirst("ETCD_", "ETCD_AWS_");
+        return "this version of etcd has no setting " + name
+                + SimilarNameFinder.clause(name, Settings.isVariable(own) ? List.of(own) : help.names());
     }
 
     private static UsageException refusal(String why) {

@@ -17,6 +17,7 @@ final class EnvironmentVariables {
 
     static final String ETCD_WAL_DIR = "ETCD_WAL_DIR";
     static final String PREFIX = "ETCD_AWS_";
+    private static final String CURL_OPTIONS = "ETCD_CURLOPTS";
 
     /** Other variables and their keys; later ones override earlier ones. */
     private static final List<Map.Entry<String, String>> BORROWED = List.of(
@@ -40,6 +41,12 @@ final class EnvironmentVariables {
         this.environment = new TreeMap<>(environment);
     }
 
+    static boolean reads(String name) {
+        return name.startsWith(PREFIX)
+                || name.equals(CURL_OPTIONS)
+                || BORROWED.stream().map(Map.Entry::getKey).anyMatch(name::equals);
+    }
+
     static String nameOf(String key) {
         return PREFIX + key.toUpperCase(Locale.ROOT).replace('.', '_').replace('-', '_');
     }
@@ -55,8 +62,8 @@ final class EnvironmentVariables {
         if (isSet("ASG_BY_TAG")) {
             given.add(new ConfiguredValue("proxy.by-tag", String.valueOf(byTag()), origin("ASG_BY_TAG")));
         }
-        if (isSet("ETCD_CURLOPTS")) {
-            given.addAll(CurlOptionsParser.parse(value("ETCD_CURLOPTS")));
+        if (isSet(CURL_OPTIONS)) {
+            given.addAll(CurlOptionsParser.parse(value(CURL_OPTIONS)));
         }
         Map<String, String> names = new TreeMap<>();
         keys.forEach(key -> names.put(nameOf(key), key));

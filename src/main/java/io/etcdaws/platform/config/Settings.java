@@ -174,6 +174,11 @@ public record Settings(
                 .keys().stream().map(EnvironmentVariables::nameOf).anyMatch(name::equals);
     }
 
+    /** Whether etcd-aws reads a variable that begins with ETCD_. It reads some that etcd or etcd-aws-cluster have named. */
+    public static boolean reads(String name) {
+        return EnvironmentVariables.reads(name);
+    }
+
     /** Any invalid setting causes a {@link ConfigurationException}. */
     public static Settings load(CommandLineOverrides overrides, Map<String, String> environment) {
         NetworkSettings network = new NetworkSettings(environment, System.getProperties());

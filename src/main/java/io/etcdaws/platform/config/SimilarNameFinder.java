@@ -6,6 +6,9 @@ import java.util.Optional;
 
 /** Finds the known name that is most similar to an unknown one. */
 public final class SimilarNameFinder {
+    /** Two swapped letters have this distance. */
+    private static final int TYPO = 2;
+
     private SimilarNameFinder() {}
 
     /** Empty if no name is similar. */
@@ -18,7 +21,15 @@ public final class SimilarNameFinder {
     }
 
     public static Optional<String> nearest(String unknown, Collection<String> known) {
-        int near = Math.max(2, unknown.length() / 3);
+        return nearest(unknown, known, Math.max(TYPO, unknown.length() / 3));
+    }
+
+    /** The known name of which the unknown one is almost certainly a typo. */
+    public static Optional<String> mistyped(String unknown, Collection<String> known) {
+        return nearest(unknown, known, TYPO);
+    }
+
+    private static Optional<String> nearest(String unknown, Collection<String> known, int near) {
         return known.stream()
                 .filter(name -> distance(unknown, name) <= near)
                 .min(Comparator.comparingInt((String name) -> distance(unknown, name))

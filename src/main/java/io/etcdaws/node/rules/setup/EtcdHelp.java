@@ -33,6 +33,9 @@ public record EtcdHelp(Map<String, String> defaults) {
             "ETCD_LOG_LEVEL",
                     new Special("(?i)debug|info|warn|error|panic|fatal", "debug, info, warn, error, panic or fatal"));
 
+    private static final Set<String> UNLISTED_BEFORE_3_5 =
+            Set.of("ETCD_LOG_OUTPUT", "ETCD_ENABLE_GRPC_GATEWAY", "ETCD_UNSAFE_NO_FSYNC");
+
     public static EtcdHelp of(Stream<String> lines) {
         Map<String, String> defaults = new HashMap<>();
         lines.map(OPTION::matcher)
@@ -50,7 +53,10 @@ public record EtcdHelp(Map<String, String> defaults) {
     }
 
     public boolean knows(String name) {
-        return defaults.containsKey(name) || SPECIAL.containsKey(name);
+        boolean isBefore35 = defaults.containsKey("ETCD_LOG_PACKAGE_LEVELS");
+        return defaults.containsKey(name)
+                || SPECIAL.containsKey(name)
+                || (isBefore35 && UNLISTED_BEFORE_3_5.contains(name));
     }
 
     /** Why etcd would not start because of these names among the settings. */

@@ -4,6 +4,7 @@ import io.etcdaws.node.rules.setup.EtcdHelp;
 import io.etcdaws.node.rules.setup.SettingChanges;
 import io.etcdaws.node.rules.setup.SetupOptions;
 import io.etcdaws.node.rules.setup.SetupOptionsValidator;
+import io.etcdaws.node.setup.SettingsCheck;
 import io.etcdaws.node.setup.SetupOptionsReader;
 import io.etcdaws.platform.cli.CommandReport;
 import io.etcdaws.platform.cli.CommandSession;
@@ -14,7 +15,6 @@ import io.etcdaws.platform.cli.UsageException;
 import io.etcdaws.platform.config.CommandLineOverrides;
 import io.etcdaws.platform.config.ReconcileSettings.Mode;
 import io.etcdaws.platform.config.Settings;
-import io.etcdaws.platform.config.SimilarNameFinder;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -82,9 +82,7 @@ public final class ForDeployCommand implements ReadOnlyCommand {
     private static void check(Map<String, String> settings, EtcdHelp help) throws UsageException {
         for (String name : settings.keySet()) {
             if (name.startsWith("ETCD_") && !help.knows(name)) {
-                String own = name.replaceFirst("ETCD_", "ETCD_AWS_");
-                throw new UsageException("this version of etcd has no setting " + name
-                        + SimilarNameFinder.clause(name, Settings.isVariable(own) ? List.of(own) : help.names()));
+                throw new UsageException(SettingsCheck.describeUnknown(name, help));
             }
         }
         refuse(help.whyRefused(settings.keySet(), settings));

@@ -17,6 +17,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** {@code setup} writes no settings with which etcd would stay down, or would lose its member. */
 class SetupSettingsTest extends FreshMachineTest {
     private static final String HTTPS = " --set ETCD_CLIENT_SCHEME=https --set ETCD_PEER_SCHEME=https";
+    private static final String HELP = """
+
+              --snapshot-count '100000'
+              --heartbeat-interval '100'
+              --election-timeout '1000'
+              --quota-backend-bytes '0'
+            """;
 
     @BeforeEach
     void writeWrongAuthority() throws IOException {
@@ -38,14 +45,46 @@ class SetupSettingsTest extends FreshMachineTest {
         "--tls-authority /ca --set ETCD_AWS_ETCD_USERNAME=root, Set both or neither",
         "--set ETCD_CLIENT_SCHEME=https --set ETCD_AWS_ETCD_TLS_CA_FILE=/ca.pem, /ca.pem",
         "--etcd-set ETCD_CERT_FILE=/absent.pem, cannot read /absent.pem",
+        "--dry-run --etcd-set ETCD_QUOTA_BACKEND_BYTE=8589934592, did you mean ETCD_QUOTA_BACKEND_BYTES?",
+        "--etcd-set ETCD_SNAPSHOT_CUONT=5, did you mean ETCD_SNAPSHOT_COUNT?",
+        "--settings ETCD_QUOTA_BACKEND_BYTE=8GiB, did you mean ETCD_QUOTA_BACKEND_BYTES?",
         "--etcd-set ETCD_SNAPSHOT_COUNT=many, must be a number",
         "--etcd-set ETCD_HEARTBEAT_INTERVAL=500, at least five times"
     })
     void settingsThatCannotStartAreNotWritten(String options, String reason) throws IOException {
-        host.write(
-                "/usr/bin/etcd",
-                "\n  --snapshot-count '100000'\n  --heartbeat-interval '100'\n  --election-timeout '1000'\n");
+        host.write("/usr/bin/etcd", HELP);
         setup.refuses(options, 2, reason);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "--etcd-set ETCD_ENABLE_V2=true, this version of etcd has no setting ETCD_ENABLE_V2",
+        "--etcd-set ETCD_CHANGES_RETENTION=72h, did you mean ETCD_AWS_CHANGES_RETENTION?",
+        "--set ETCD_QUOTA_BACKEND_BYTE=8GiB, Give a setting of etcd with --etcd-set",
+        "--set ETCD_SNAPSHOT_COUNT=5, ETCD_SNAPSHOT_COUNT has no effect",
+        "--etcd-set ETCD_QUOTA_BACKEND_BYTES=8GiB --etcd-set GOGC=50 --etcd-set ETCD_UNSUPPORTED_ARCH=arm64, ''",
+        "--etcd-set ETCD_QUOTA_BACKEND_BYTE= --set ETCD_SNAPSHOT_COUNT= --set ETCD_SERVER_PORT=2380, ''"
+    })
+    void aSettingWithoutEffectGetsAWarning(String options, String warning) throws IOException {
+        host.write("/usr/bin/etcd", HELP);
+
+        String said = setup.succeeds("--no-tls --dry-run " + options);
+
+        assertTrue(
+                warning.isEmpty()
+                        ? !said.matches("(?s).*warning: [^\n]*ETCD_.*")
+                        : said.matches("(?s).*warning: [^\n]*\\Q" + warning + "\\E.*"),
+                said);
+    }
+
+    @Test
+    void aSettingThatOnlyTheHelpOfAnOldEtcdLacksIsNoTypo() throws IOException {
+        String options = "--no-tls --dry-run --etcd-set ETCD_LOG_OUTPUT=stderr";
+        host.write("/usr/bin/etcd", HELP + "  --log-outputs 'default'\n");
+        setup.refuses(options, 2, "did you mean ETCD_LOG_OUTPUTS?");
+
+        host.write("/usr/bin/etcd", HELP + "  --log-outputs 'default'\n  --log-package-levels ''\n");
+        assertFalse(setup.succeeds(options).contains("has no setting"));
     }
 
     @Test
