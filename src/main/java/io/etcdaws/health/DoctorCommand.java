@@ -21,6 +21,7 @@ import io.etcdaws.model.check.HealthCheckName;
 import io.etcdaws.model.etcd.EtcdVersion;
 import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
+import io.etcdaws.platform.aws.ImdsClient;
 import io.etcdaws.platform.cli.CommandReport;
 import io.etcdaws.platform.cli.CommandSession;
 import io.etcdaws.platform.cli.CommandUsage;
@@ -134,7 +135,11 @@ public final class DoctorCommand implements ReadOnlyCommand {
                 failed(
                         HealthCheckName.METADATA,
                         failure,
-                        Fix.of("enable the metadata service of the instance; in a container, its hop limit must be 2"));
+                        Fix.of(
+                                ImdsClient.adviceForOtherUser()
+                                                .map(it -> it + ". Otherwise ")
+                                                .orElse("")
+                                        + "enable the metadata service of the instance; in a container, its hop limit must be 2"));
             case GROUP ->
                 failed(
                         HealthCheckName.GROUP,

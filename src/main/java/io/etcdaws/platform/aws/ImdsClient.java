@@ -19,6 +19,7 @@ import io.etcdaws.platform.aws.AwsSettings.IpFamily;
 import io.etcdaws.platform.http.NetworkRoute;
 import io.etcdaws.platform.http.PooledHttp;
 import io.etcdaws.platform.http.PooledHttp.Response;
+import io.etcdaws.platform.os.ProcessUser;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -278,7 +279,17 @@ public final class ImdsClient implements InstanceMetadata {
 
     private AwsCallException unreachable(String path, Throwable reason) {
         String message = "cannot read the instance metadata at " + base + path + ": " + reason.getMessage()
+                + adviceForOtherUser().map(it -> ". First " + it).orElse("")
                 + ". In a container, use the host's network or allow a second hop (the metadata option --http-put-response-hop-limit 2); outside EC2, set AWS_EC2_METADATA_SERVICE_ENDPOINT";
         return new AwsCallException(OTHER, message, true, reason);
+    }
+
+    /** Empty for the two users that the guard of the metadata service always lets in. */
+    public static Optional<String> adviceForOtherUser() {
+        String user = ProcessUser.name();
+        return ProcessUser.isRoot() || user.equals("etcd")
+                ? Optional.empty()
+                : Optional.of("try this with sudo, because a node keeps the user " + user
+                        + " from the metadata service unless METADATA_USERS names that user");
     }
 }

@@ -140,6 +140,21 @@ class ImdsClientTest extends HttpFixture {
                 .retryable());
     }
 
+    @ParameterizedTest
+    @CsvSource({"ssm-user, true", "root, false", "etcd, false"})
+    void aUserThatTheGuardKeepsOutIsToldOfSudoBeforeTheHopLimit(String user, boolean isKeptOut) {
+        settings.set("metadata.endpoint", ScriptedServer.nowhere());
+        String own = System.setProperty("user.name", user);
+        try {
+            String message = String.valueOf(assertNodeFails("hop-limit").getMessage());
+
+            assertEquals(isKeptOut, message.matches(".*sudo.* ssm-user .*METADATA_USERS.*hop-limit.*"), message);
+            assertEquals(isKeptOut, message.contains("sudo"), message);
+        } finally {
+            System.setProperty("user.name", own);
+        }
+    }
+
     @Test
     void suggestsASecondHopAfterATimeout() {
         settings.set("metadata.timeout", SHORT);
