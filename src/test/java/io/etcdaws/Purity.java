@@ -21,6 +21,7 @@ final class Purity extends ArchCondition<JavaClass> {
     private static final Pattern ALLOWED = anyOf("""
             java.lang.(Object|Record|Enum|Comparable|Iterable|CharSequence|String|StringBuilder|Character|Math)[.].*
             java.lang.(Boolean|Integer|Long|Double)[.].*
+            java.lang.Throwable[.]toString[(][)]
             java.lang.(IllegalArgumentException|IllegalStateException|IncompatibleClassChangeError|MatchException)[.].*
             java.lang.Class[.](cast|isInstance)[(].*
             java.net.InetAddress[.](ofLiteral|getHostAddress)[(].*

@@ -1,10 +1,10 @@
 package io.etcdaws.backup.commands;
 
-import io.etcdaws.backup.rules.namespace.NamespaceKeys;
 import io.etcdaws.backup.rules.undo.EtcdKey;
 import io.etcdaws.backup.rules.undo.KeyPrefix;
 import io.etcdaws.backup.rules.undo.KeySelection;
 import io.etcdaws.backup.rules.undo.KeySet;
+import io.etcdaws.backup.rules.undo.NamespaceKeys;
 import io.etcdaws.platform.cli.Option;
 import io.etcdaws.platform.cli.ParsedCommandLine;
 import io.etcdaws.platform.cli.UsageException;

@@ -92,8 +92,9 @@ public record RecordingHealthReader(
         Optional<HostAddress> address = seen.flatMap(it -> it.peers().entrySet().stream()
                 .filter(peer -> peer.getValue() instanceof Serving serving
                         && serving.cluster().equals(cluster))
-                .max(Comparator.comparingLong(
-                        peer -> ((Serving) peer.getValue()).position().index()))
+                .max(Comparator.comparingLong(peer -> peer.getValue() instanceof Serving serving
+                        ? serving.position().index()
+                        : 0))
                 .map(Map.Entry::getKey));
         if (address.isEmpty()) {
             return OptionalLong.empty();

@@ -132,12 +132,13 @@ public final class SaveCommand implements MutatingCommand<SaveCommand.Plan> {
 
     @Override
     public CommandReport describe(Plan plan) {
-        if (plan instanceof ToFile to) {
-            return wouldSave(to.file().toAbsolutePath().toString(), to.seen());
-        }
-        return plan instanceof ToStore to
-                ? wouldSave(to.location().toString(), to.seen())
-                : CommandReport.of("no snapshot is needed: no other member has an older etcd", Map.of("saved", false));
+        return switch (plan) {
+            case ToFile(Path file, Observation seen) ->
+                wouldSave(file.toAbsolutePath().toString(), seen);
+            case ToStore(URI location, Observation seen, var _) -> wouldSave(location.toString(), seen);
+            case Skip() ->
+                CommandReport.of("no snapshot is needed: no other member has an older etcd", Map.of("saved", false));
+        };
     }
 
     private static CommandReport wouldSave(String target, Observation seen) {
@@ -149,18 +150,20 @@ public final class SaveCommand implements MutatingCommand<SaveCommand.Plan> {
 
     @Override
     public CommandReport apply(Plan plan, CommandSession session) throws IOException, CredentialsException {
-        return session.progress("Saving the snapshot").during(() -> carryOut(plan, session));
+        return session.progress("Saving the snapshot").during(() -> switch (plan) {
+            case Saving saving -> carryOut(saving, session);
+            case Skip() -> describe(plan);
+        });
     }
 
-    private CommandReport carryOut(Plan plan, CommandSession session) throws IOException, CredentialsException {
-        if (!(plan instanceof Saving saving)) {
-            return describe(plan);
-        }
-        boolean isUpToDate = catchUp(saving.seen(), ClusterAccess.of(session));
-        CommandReport saved = V2KeyDetector.addTo(
-                plan instanceof ToFile to ? save(to, ClusterAccess.of(session)) : save((ToStore) plan, session),
-                session,
-                saving.seen());
+    private static CommandReport carryOut(Saving plan, CommandSession session)
+            throws IOException, CredentialsException {
+        boolean isUpToDate = catchUp(plan.seen(), ClusterAccess.of(session));
+        CommandReport report = switch (plan) {
+            case ToFile file -> save(file, ClusterAccess.of(session));
+            case ToStore store -> save(store, session);
+        };
+        CommandReport saved = V2KeyDetector.addTo(report, session, plan.seen());
         return isUpToDate
                 ? saved
                 : saved.failing(

@@ -5,9 +5,9 @@ import io.etcdaws.backup.namespace.NamespaceDifference;
 import io.etcdaws.backup.ports.BackupAccess;
 import io.etcdaws.backup.restore.commands.LostFilesAdvice;
 import io.etcdaws.backup.rules.TimeProof;
-import io.etcdaws.backup.rules.namespace.NamespaceKeys;
 import io.etcdaws.backup.rules.undo.KeySelection;
 import io.etcdaws.backup.rules.undo.KeySet;
+import io.etcdaws.backup.rules.undo.NamespaceKeys;
 import io.etcdaws.backup.rules.undo.UndoCommandLine;
 import io.etcdaws.backup.undo.CurrentClusterBackup;
 import io.etcdaws.backup.undo.KeyDifference;
@@ -87,14 +87,16 @@ public final class UndoCommand implements MutatingCommand<UndoPlan> {
 
     @Override
     public void check(ParsedCommandLine parsedCommandLine) throws UsageException {
-        KeySet keys = KeySelectionOptions.keys(parsedCommandLine);
-        if (keys instanceof NamespaceKeys
-                && (parsedCommandLine.has(DELETE_NEW) || parsedCommandLine.has(KeySelectionOptions.VALUES))) {
+        boolean isNamespace = switch (KeySelectionOptions.keys(parsedCommandLine)) {
+            case NamespaceKeys _ -> true;
+            case KeySelection _ -> false;
+        };
+        if (isNamespace && (parsedCommandLine.has(DELETE_NEW) || parsedCommandLine.has(KeySelectionOptions.VALUES))) {
             throw new UsageException(
                     "--namespace deletes nothing and shows no values, so it takes neither --delete-new nor --values");
         }
         if (parsedCommandLine.has(AT) == parsedCommandLine.has(REVISION)
-                && (parsedCommandLine.has(AT) || keys instanceof KeySelection)) {
+                && (parsedCommandLine.has(AT) || !isNamespace)) {
             throw new UsageException("name the moment with either --at or --revision. The command history shows both");
         }
     }
@@ -145,18 +147,23 @@ public final class UndoCommand implements MutatingCommand<UndoPlan> {
         KeySet keys = KeySelectionOptions.keys(parsedCommandLine);
         KeySpace etcd = sources.requireEtcd();
 
-        if (keys instanceof NamespaceKeys namespace) {
-            KeysAtRevision.Reader reader =
-                    new KeysAtRevision.Reader(etcd, sources.backup(), namespace, sources.scratch(), session::say);
-            return new NamespaceUndoPlan(NamespaceDifference.find(namespace, revision, reader), etcd);
-        }
-        KeyDifference.Request request = new KeyDifference.Request(
-                (KeySelection) keys,
-                revision.orElseThrow(),
-                parsedCommandLine.has(DELETE_NEW),
-                parsedCommandLine.has(KeySelectionOptions.VALUES));
-        KeyDifference difference = KeyDifference.find(request, etcd, sources.backup(), sources.scratch(), session::say);
-        return new KeysUndoPlan(new UndoReport(difference, present), etcd);
+        return switch (keys) {
+            case NamespaceKeys namespace -> {
+                KeysAtRevision.Reader reader =
+                        new KeysAtRevision.Reader(etcd, sources.backup(), namespace, sources.scratch(), session::say);
+                yield new NamespaceUndoPlan(NamespaceDifference.find(namespace, revision, reader), etcd);
+            }
+            case KeySelection selection -> {
+                KeyDifference.Request request = new KeyDifference.Request(
+                        selection,
+                        revision.orElseThrow(),
+                        parsedCommandLine.has(DELETE_NEW),
+                        parsedCommandLine.has(KeySelectionOptions.VALUES));
+                KeyDifference difference =
+                        KeyDifference.find(request, etcd, sources.backup(), sources.scratch(), session::say);
+                yield new KeysUndoPlan(new UndoReport(difference, present), etcd);
+            }
+        };
     }
 
     private static CurrentClusterBackup requireBackup(KeyHistorySources sources) throws CommandFailedException {

@@ -4,7 +4,7 @@ import io.etcdaws.backup.rules.namespace.GarbageCollectorState;
 import io.etcdaws.backup.rules.namespace.GarbageCollectorWait;
 import io.etcdaws.backup.rules.namespace.GarbageCollectorWait.LeaderLease;
 import io.etcdaws.backup.rules.namespace.KubernetesObject;
-import io.etcdaws.backup.rules.namespace.KubernetesObjectKey;
+import io.etcdaws.backup.rules.undo.KubernetesObjectKey;
 import io.etcdaws.backup.undo.KeysAtRevision;
 import io.etcdaws.model.ObservationText;
 import io.etcdaws.platform.etcd.KeyChange;

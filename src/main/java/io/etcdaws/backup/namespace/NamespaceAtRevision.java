@@ -1,10 +1,10 @@
 package io.etcdaws.backup.namespace;
 
 import io.etcdaws.backup.rules.namespace.KubernetesObject;
-import io.etcdaws.backup.rules.namespace.KubernetesObjectKey;
-import io.etcdaws.backup.rules.namespace.NamespaceKeys;
 import io.etcdaws.backup.rules.namespace.NamespaceUndoPreconditions;
 import io.etcdaws.backup.rules.undo.KeyUndoAction;
+import io.etcdaws.backup.rules.undo.KubernetesObjectKey;
+import io.etcdaws.backup.rules.undo.NamespaceKeys;
 import io.etcdaws.backup.undo.KeyAtRevision;
 import io.etcdaws.backup.undo.KeysAtRevision;
 import io.etcdaws.backup.undo.LastKeyStateCollector;

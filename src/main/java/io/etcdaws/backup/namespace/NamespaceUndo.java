@@ -2,10 +2,10 @@ package io.etcdaws.backup.namespace;
 
 import io.etcdaws.backup.rules.namespace.GarbageCollectorState;
 import io.etcdaws.backup.rules.namespace.KubernetesObject;
-import io.etcdaws.backup.rules.namespace.KubernetesObjectKey;
 import io.etcdaws.backup.rules.namespace.NamespaceObjectSelection;
 import io.etcdaws.backup.rules.namespace.ObjectWriteFailure;
 import io.etcdaws.backup.rules.namespace.ObjectWriteOrder;
+import io.etcdaws.backup.rules.undo.KubernetesObjectKey;
 import io.etcdaws.backup.undo.KeysAtRevision;
 import io.etcdaws.backup.undo.UndoWriter;
 import io.etcdaws.model.ObservationText;

@@ -7,7 +7,7 @@ import io.etcdaws.backup.restore.rules.LeasesAndUsers;
 import io.etcdaws.backup.restore.rules.PointInTime;
 import io.etcdaws.backup.restore.rules.ReplayHashCheck;
 import io.etcdaws.backup.restore.rules.RestoreCandidate;
-import io.etcdaws.backup.restore.rules.RestoreCommandLine;
+import io.etcdaws.backup.restore.rules.RestoreOption;
 import io.etcdaws.backup.restore.rules.RestoreQuotaCheck;
 import io.etcdaws.backup.restore.rules.RevisionBumpRules;
 import io.etcdaws.backup.snapshot.RestoreDrill;
@@ -248,8 +248,7 @@ record DataDirectoryPreparer(
                                 .plus(Rerun.THEN)
                                 .plus(
                                         ofUsers.isPresent()
-                                                ? ". To restore the older users instead, add "
-                                                        + RestoreCommandLine.OLD_USERS
+                                                ? ". To restore the older users instead, add " + RestoreOption.OLD_USERS
                                                 : ""));
             }
             plan.say("The test restore has passed: an isolated etcd has started with this data");

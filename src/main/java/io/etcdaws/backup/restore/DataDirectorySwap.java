@@ -118,9 +118,10 @@ final class DataDirectorySwap {
                     .isEmpty()) {
                 record = legacyRestoreRecordReader.read(prepared, present);
             }
-            Optional<Duration> sincePlaced = record.flatMap(it -> it.stage() instanceof RestoreRecord.Placing placing
-                    ? Optional.of(placing.age(Threads.wallClock(), machine.boot()))
-                    : Optional.empty());
+            Optional<Duration> sincePlaced = record.flatMap(it -> switch (it.stage()) {
+                case RestoreRecord.Placing placing -> Optional.of(placing.age(Threads.wallClock(), machine.boot()));
+                case RestoreRecord.Claiming _, RestoreRecord.Cancelling _ -> Optional.empty();
+            });
             return new RestoreDiskState(record, false, ifIntact(prepared, record), present, sincePlaced);
         } catch (RestoreRecordFile.Damaged _) {
             return new RestoreDiskState(

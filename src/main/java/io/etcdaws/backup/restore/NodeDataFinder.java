@@ -81,16 +81,23 @@ final class NodeDataFinder {
                 .toList();
     }
 
-    /** Finds data by an instance's id, or by the path of a database. */
-    Optional<RestoreSource> find(String name) {
-        String path = Path.of(name).toAbsolutePath().normalize().toString();
-        // This node's data is found by its path and by its instance id, whether or not its etcd runs.
-        List<String> own =
-                List.of(data.presentDatabase().toString(), seen.self().id().value());
-        List<String> names = own.contains(name) || own.contains(path) ? own : List.of(name, path);
-        return sources.stream()
-                .filter(it -> names.contains(it.candidate().name()))
-                .findFirst();
+    Optional<RestoreSource> findOn(InstanceId instance) {
+        return seen.isSelf(instance) ? findOwn() : findNamed(instance.value());
+    }
+
+    Optional<RestoreSource> findAt(Path database) {
+        Path path = database.toAbsolutePath().normalize();
+        return path.equals(data.presentDatabase()) ? findOwn() : findNamed(path.toString());
+    }
+
+    /** This node's data is named by its instance id while its etcd runs, and by its path otherwise. */
+    private Optional<RestoreSource> findOwn() {
+        return findNamed(seen.self().id().value())
+                .or(() -> findNamed(data.presentDatabase().toString()));
+    }
+
+    private Optional<RestoreSource> findNamed(String name) {
+        return sources.stream().filter(it -> it.candidate().name().equals(name)).findFirst();
     }
 
     private boolean isOwn(RestoreCandidate member) {
@@ -125,7 +132,7 @@ final class NodeDataFinder {
             case RUNNING_MEMBER -> ports.peers().usersVersion(addressOf(of));
             case OUT_OF_REACH -> OptionalLong.empty();
             case DATABASE -> usersVersionIn(isOwn(of) ? data.presentDatabase() : Path.of(of.name()));
-            default -> fetchUsersVersion(source);
+            case SNAPSHOT, CHANGES, BEFORE_RESTORE, SUSPECT, UNDESCRIBED, GIVEN -> fetchUsersVersion(source);
         };
     }
 
@@ -192,12 +199,13 @@ final class NodeDataFinder {
     }
 
     private void addVerdict(RestoreCandidate candidate, Path database) {
-        SafetyCheckResult<Path> note = DataDifferenceNote.ofDatabase(database).check();
-        if (note instanceof SafetyCheckResult.Failed) {
-            problems.add(InventoryEntry.Distrust.memberDiffers(candidate.name()));
-        } else if (note instanceof SafetyCheckResult.CouldNotRun<Path> unread) {
-            problems.add(new InventoryEntry.Unexamined("cannot tell whether " + candidate + " was found to differ ("
-                    + unread.cause().text() + ")"));
+        switch (DataDifferenceNote.ofDatabase(database).check()) {
+            case SafetyCheckResult.Passed() -> {}
+            case SafetyCheckResult.Failed(var _) ->
+                problems.add(InventoryEntry.Distrust.memberDiffers(candidate.name()));
+            case SafetyCheckResult.CouldNotRun(Problem cause) ->
+                problems.add(new InventoryEntry.Unexamined(
+                        "cannot tell whether " + candidate + " was found to differ (" + cause.text() + ")"));
         }
     }
 

@@ -203,30 +203,33 @@ public final class RestoreExecutor implements Closeable {
     public RestorePlan plan() throws CommandFailedException, IOException {
         data.requireOwner();
         Observation seen = group.observe();
-        Stopwatch waited = Threads.stopwatch();
-        RestoreDiskState disk = data.traces(seen, ports.machine());
-        RestoreStep step = stateMachine.first(disk, seen, Duration.ZERO);
-        if (step instanceof RestoreStep.Wait wait) {
-            ports.operator().warn("A restore was interrupted on this node. Waiting for " + wait.what());
+        Stopwatch sinceFirstLook = Threads.stopwatch();
+        for (boolean isFirstLook = true; ; isFirstLook = false) {
+            RestoreDiskState disk = data.traces(seen, ports.machine());
+            switch (stateMachine.first(disk, seen, isFirstLook ? Duration.ZERO : sinceFirstLook.elapsed())) {
+                case RestoreStep.Wait(String what) -> {
+                    if (isFirstLook) {
+                        ports.operator().warn("A restore was interrupted on this node. Waiting for " + what);
+                    }
+                    Threads.sleep(RestoreGroupMonitor.PAUSE);
+                    seen = group.observe();
+                }
+                case RestoreStep.Refuse(Problem why) -> throw new CommandFailedException(ExitCode.REFUSED, why);
+                case RestoreStep.Begin() -> {
+                    Observation completed = RestoredClusterQuorumLoss.withCompletedTag(seen);
+                    gate.beforeBeginning(completed);
+                    return planner.plan(completed);
+                }
+                case RestoreStep.Resume resume -> {
+                    gate.beforeResuming(seen);
+                    return new RestorePlan.Finish(resume, disk, seen);
+                }
+                case RestoreStep.Cancel cancel -> {
+                    gate.beforeResuming(seen);
+                    return new RestorePlan.Cancel(cancel, disk, seen);
+                }
+            }
         }
-        while (step instanceof RestoreStep.Wait) {
-            Threads.sleep(RestoreGroupMonitor.PAUSE);
-            seen = group.observe();
-            disk = data.traces(seen, ports.machine());
-            step = stateMachine.first(disk, seen, waited.elapsed());
-        }
-        if (step instanceof RestoreStep.Refuse refuse) {
-            throw new CommandFailedException(ExitCode.REFUSED, refuse.why());
-        }
-        if (step instanceof RestoreStep.Begin) {
-            Observation completed = RestoredClusterQuorumLoss.withCompletedTag(seen);
-            gate.beforeBeginning(completed);
-            return planner.plan(completed);
-        }
-        gate.beforeResuming(seen);
-        return step instanceof RestoreStep.Cancel cancel
-                ? new RestorePlan.Cancel(cancel, disk, seen)
-                : new RestorePlan.Finish((RestoreStep.Resume) step, disk, seen);
     }
 
     /** Returns the result of {@link Gate#admit} for the data that a new plan would choose. It fetches no snapshot. */
@@ -240,13 +243,14 @@ public final class RestoreExecutor implements Closeable {
         plan.lines().forEach(ports.operator()::say);
         Closeable announcement = ports.machine().announceRestore();
         try (announcement) {
-            if (plan instanceof RestorePlan.Cancel cancel) {
-                lockUnchanged(cancel.disk(), cancel.seen());
-                throw fencer.cancel(cancel.step());
-            }
-            return plan instanceof RestorePlan.Finish interrupted
-                    ? resume(interrupted)
-                    : begin((RestorePlan.Begin) plan);
+            return switch (plan) {
+                case RestorePlan.Begin begin -> begin(begin);
+                case RestorePlan.Finish interrupted -> resume(interrupted);
+                case RestorePlan.Cancel(RestoreStep.Cancel step, RestoreDiskState disk, Observation seen) -> {
+                    lockUnchanged(disk, seen);
+                    throw fencer.cancel(step);
+                }
+            };
         } finally {
             ports.machine().unlock();
         }
@@ -377,7 +381,7 @@ public final class RestoreExecutor implements Closeable {
     private void saveReplaced(Observation seen) throws CommandFailedException, IOException {
         Optional<HostAddress> serving = seen.peers().entrySet().stream()
                 .filter(peer -> peer.getValue() instanceof Serving member && member.healthy())
-                .max(Comparator.comparing(peer -> ((Serving) peer.getValue()).leads()))
+                .max(Comparator.comparing(peer -> peer.getValue() instanceof Serving member && member.leads()))
                 .map(Map.Entry::getKey);
         if (serving.isPresent()) {
             new SafetySnapshots(ports, seen).saveReplaced(serving.get(), data.replacedFile(Threads.wallClock()));

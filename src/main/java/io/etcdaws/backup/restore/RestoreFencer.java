@@ -78,20 +78,21 @@ record RestoreFencer(
                     ? earlier.get().then(start, waited.elapsed())
                     : RepeatedGroupAnswers.first(start, waited.elapsed());
             earlier = Optional.of(progress);
-            RestoreStep step = stateMachine.next(record, claim, old, progress, seen);
-            if (step instanceof RestoreStep.Place) {
-                return;
-            } else if (step instanceof RestoreStep.Cancel cancel) {
-                throw cancel(cancel);
-            } else if (step instanceof RestoreStep.Refuse refuse) {
-                throw new CommandFailedException(ExitCode.REFUSED, refuse.why());
-            } else if (step instanceof RestoreStep.ClaimAgain again) {
-                claim = again.claim();
-                claim(record, claim, seen);
-                earlier = Optional.empty();
-                step = again.then();
+            String open;
+            switch (stateMachine.next(record, claim, old, progress, seen)) {
+                case RestoreStep.Place() -> {
+                    return;
+                }
+                case RestoreStep.Cancel cancel -> throw cancel(cancel);
+                case RestoreStep.Refuse(Problem why) -> throw new CommandFailedException(ExitCode.REFUSED, why);
+                case RestoreStep.ClaimAgain(RestoreClaim again, RestoreStep.Wait(String what)) -> {
+                    claim = again;
+                    claim(record, claim, seen);
+                    earlier = Optional.empty();
+                    open = what;
+                }
+                case RestoreStep.Wait(String what) -> open = what;
             }
-            String open = ((RestoreStep.Wait) step).what();
             if (!open.equals(told)) {
                 ports().operator().say("Waiting for " + open);
                 told = open;

@@ -52,11 +52,14 @@ final class RestoreInterruption {
     }
 
     private static boolean followsUnfinished(RestorePlan plan) {
-        return !(plan instanceof RestorePlan.Begin begin)
-                || begin.selection()
+        return switch (plan) {
+            case RestorePlan.Begin begin ->
+                begin.selection()
                         .inventory()
                         .group()
                         .flatMap(UnfinishedRestore::in)
                         .isPresent();
+            case RestorePlan.Finish _, RestorePlan.Cancel _ -> true;
+        };
     }
 }

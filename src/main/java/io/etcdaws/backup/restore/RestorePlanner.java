@@ -53,8 +53,9 @@ record RestorePlanner(
                 .during(() -> new NodeDataFinder(ports, tool, data, workspace, seen));
         // The data at a URL is chosen there. The group then only decides whether it may be replaced.
         boolean isElsewhere = invocation.location().isPresent();
-        RestoreSourceLoader origin =
-                isElsewhere ? resolver.withoutGroup(gate.isAutomatic()) : resolver.inGroup(nodes, consent);
+        RestoreSourceLoader origin = isElsewhere
+                ? resolver.atUrl(invocation.location().get(), gate.isAutomatic())
+                : resolver.inGroup(nodes, consent);
         RestoreCandidate first = origin.choose().candidate();
         RestoreSourceLoader group = isElsewhere ? resolver.inGroupFromUrl(nodes, consent, origin.choose()) : origin;
         group.add(new OutsideMemberSearch(ports, data, group.choice().inventory()).find(first, seen));

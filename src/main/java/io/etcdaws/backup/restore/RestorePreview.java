@@ -23,7 +23,8 @@ public record RestorePreview(
     public static RestorePreview of(RestorePorts ports, RestoreExecutor.Invocation invocation, Path scratch)
             throws CommandFailedException, IOException {
         try (RestoreWorkspace workspace = new RestoreWorkspace(scratch.resolve("work"))) {
-            RestoreSourceLoader loader = new RestoreSourceResolver(ports, workspace, invocation).withoutGroup(true);
+            RestoreSourceLoader loader = new RestoreSourceResolver(ports, workspace, invocation)
+                    .atUrl(invocation.location().orElseThrow(), true);
             RestoreSource source = loader.choose();
             List<String> warnings = new ArrayList<>(
                     loader.lines(source.candidate().version().revision()).lines());

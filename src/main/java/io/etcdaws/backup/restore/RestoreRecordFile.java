@@ -109,15 +109,17 @@ record RestoreRecordFile(Path directory) {
             fields.put("newest-revision", it.revision());
         });
         record.kept().ifPresent(it -> fields.put("kept", it));
-        if (record.stage() instanceof RestoreRecord.Placing placing) {
-            fields.put("stage", "placing");
-            fields.put("at", placing.at());
-            placing.boot().ifPresent(it -> fields.put("boot", it));
-        } else if (record.stage() instanceof RestoreRecord.Cancelling cancelling) {
-            fields.put("stage", "cancelling");
-            cancelling.old().ifPresent(it -> fields.put("old", it));
-        } else {
-            fields.put("stage", "claiming");
+        switch (record.stage()) {
+            case RestoreRecord.Claiming() -> fields.put("stage", "claiming");
+            case RestoreRecord.Placing(Instant at, Optional<MachineBoot> boot) -> {
+                fields.put("stage", "placing");
+                fields.put("at", at);
+                boot.ifPresent(it -> fields.put("boot", it));
+            }
+            case RestoreRecord.Cancelling(Optional<ClusterId> old) -> {
+                fields.put("stage", "cancelling");
+                old.ifPresent(it -> fields.put("old", it));
+            }
         }
         String lines = fields.entrySet().stream()
                 .map(it ->

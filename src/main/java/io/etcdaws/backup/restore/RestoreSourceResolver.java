@@ -9,10 +9,12 @@ import io.etcdaws.backup.restore.rules.InventoryEntry;
 import io.etcdaws.backup.restore.rules.PointInTime;
 import io.etcdaws.backup.restore.rules.RestoreConsent;
 import io.etcdaws.backup.restore.rules.RestoreIntent;
+import io.etcdaws.backup.restore.rules.RestoreOption;
 import io.etcdaws.backup.restore.rules.RestoreRefusal;
 import io.etcdaws.backup.restore.rules.RestoreRequest;
 import io.etcdaws.backup.restore.rules.StdinRedirectedCommand;
 import io.etcdaws.backup.restore.rules.UnreadNodeDataRules;
+import io.etcdaws.backup.rules.SnapshotName;
 import io.etcdaws.backup.snapshot.BackupUrl;
 import io.etcdaws.backup.snapshot.GroupBackupLocation;
 import io.etcdaws.backup.snapshot.Snapshot;
@@ -81,9 +83,15 @@ final class RestoreSourceResolver {
     /** Looks for the requested data in the group's backup, and on its nodes. */
     RestoreSourceLoader inGroup(NodeDataFinder nodes, RestoreConsent consent)
             throws CommandFailedException, IOException {
-        if (!invocation.request().isLatest()) {
-            return inGroup(nodes, consent, named(nodes));
-        }
+        return switch (invocation.request().source()) {
+            case DataName.Latest() -> latestInGroup(nodes, consent);
+            case DataName.StandardInput() -> inGroup(nodes, consent, standardInput());
+            case DataName.MayBeFile name -> inGroup(nodes, consent, named(name, nodes));
+        };
+    }
+
+    private RestoreSourceLoader latestInGroup(NodeDataFinder nodes, RestoreConsent consent)
+            throws CommandFailedException, IOException {
         Observation seen = nodes.seen();
         Optional<BackupReader> backup = ownBackup(seen);
         PointInTime until = invocation.request().until();
@@ -91,7 +99,7 @@ final class RestoreSourceResolver {
             until = resolve(
                     backup.get(),
                     ports.peers().confirmed(seen),
-                    consent.again().acceptingLoss(needsToAcceptSilence(consent, seen)));
+                    consent.again().with(RestoreOption.ACCEPT_LOSS, needsToAcceptSilence(consent, seen)));
         }
         RestoreSourceLoader loader = open(until, consent, placesOf(backup, nodes));
         loader.add(seen
@@ -114,7 +122,7 @@ final class RestoreSourceResolver {
 
     private static boolean needsToAcceptSilence(RestoreConsent consent, Observation seen) {
         return UnreadNodeDataRules.silentMajority(seen, consent)
-                .filter(it -> !RestoreConsent.unattended(consent.again().acceptingLoss(false))
+                .filter(it -> !RestoreConsent.unattended(consent.again().without(RestoreOption.ACCEPT_LOSS))
                         .accept(it.need()))
                 .isPresent();
     }
@@ -147,31 +155,38 @@ final class RestoreSourceResolver {
                 backup.map(BackupInventoryBuilder::new), Optional.empty(), Optional.of(nodes), this::hasStoreFault);
     }
 
-    /** Looks for the requested data in a file, in standard input, or at a URL. The URL may name a file, a group, or a location that holds one group. */
-    RestoreSourceLoader withoutGroup(boolean isAutomatic) throws CommandFailedException, IOException {
-        RestoreConsent consent = new RestoreConsent(invocation.request(), !invocation.confirmed(), false, isAutomatic);
-        Optional<BackupUrl> url = invocation
-                .location()
-                .map(it -> new BackupUrl(it, location -> retrying(ports.stores().store(location))));
-        Optional<RestoreSource> file = url.isPresent() ? fileAt(url.get()) : Optional.of(file());
+    /** Looks only at this file, without the group. */
+    RestoreSourceLoader withoutGroup(RestoreSource file, boolean isAutomatic) throws IOException {
+        return new RestoreSourceLoader(
+                ports,
+                workspace,
+                new RestoreIntent.Named(file.candidate(), consentWithoutGroup(isAutomatic)),
+                new RestoreSourceLoader.Places(
+                        Optional.empty(), Optional.empty(), Optional.empty(), this::hasStoreFault),
+                List.of(file));
+    }
+
+    private RestoreConsent consentWithoutGroup(boolean isAutomatic) {
+        return new RestoreConsent(invocation.request(), !invocation.confirmed(), false, isAutomatic);
+    }
+
+    /** Looks for the requested data at a URL, which may name a file, a group, or a location that holds one group. */
+    RestoreSourceLoader atUrl(URI source, boolean isAutomatic) throws CommandFailedException, IOException {
+        BackupUrl url =
+                new BackupUrl(source, location -> retrying(ports.stores().store(location)));
+        Optional<RestoreSource> file = fileAt(url);
         if (file.isPresent()) {
-            return new RestoreSourceLoader(
-                    ports,
-                    workspace,
-                    new RestoreIntent.Named(file.get().candidate(), consent),
-                    new RestoreSourceLoader.Places(
-                            Optional.empty(), Optional.empty(), Optional.empty(), this::hasStoreFault),
-                    List.of(file.get()));
+            return withoutGroup(file.get(), isAutomatic);
         }
-        GroupBackupLocation group = ports.stores().groupAt(url.orElseThrow());
+        GroupBackupLocation group = ports.stores().groupAt(url);
         BackupReader backup = new BackupReader(group.snapshots(), ports.operator()::progress);
         backup.absentChanges().ifPresent(ports.operator()::warn);
         PointInTime until = backup.catalog().readable().isEmpty()
                 ? invocation.request().until()
-                : resolve(backup, Optional.empty(), invocation.request().acceptingLoss(false));
+                : resolve(backup, Optional.empty(), invocation.request().without(RestoreOption.ACCEPT_LOSS));
         return open(
                 until,
-                consent,
+                consentWithoutGroup(isAutomatic),
                 new RestoreSourceLoader.Places(
                         Optional.of(new BackupInventoryBuilder(backup)),
                         Optional.of(group.name()),
@@ -255,31 +270,37 @@ final class RestoreSourceResolver {
     }
 
     /** Finds data by the path of a database, an instance's id, a snapshot's id or name, or the name of a file. */
-    private RestoreSource named(NodeDataFinder nodes) throws CommandFailedException, IOException {
-        DataName name = invocation.request().source();
-        Optional<RestoreSource> onNode = nodes.find(name.toString());
+    private RestoreSource named(DataName.MayBeFile name, NodeDataFinder nodes)
+            throws CommandFailedException, IOException {
+        Path path = Path.of(name.fileName());
+        Optional<RestoreSource> onNode = switch (name) {
+            case DataName.OfInstance(InstanceId id) -> nodes.findOn(id);
+            case DataName.OfSnapshot _, DataName.OfNamedSnapshot _, DataName.Place _ -> nodes.findAt(path);
+        };
         if (onNode.isPresent()) {
             return onNode.get();
         }
-        boolean isFile = Files.exists(Path.of(name.toString()));
-        if (name instanceof DataName.OfSnapshot snapshot && !isFile) {
-            return stored(snapshot.id(), nodes.seen());
+        if (Files.exists(path)) {
+            return file(name);
         }
-        if (name instanceof DataName.OfNamedSnapshot snapshot && !isFile) {
-            Optional<BackupReader> backup = ownBackup(nodes.seen());
-            Optional<SnapshotId> id = backup.isEmpty()
-                    ? Optional.empty()
-                    : backup.get().files().names().find(snapshot.name());
-            if (id.isPresent()) {
-                return stored(id.get(), nodes.seen());
+        Observation seen = nodes.seen();
+        return switch (name) {
+            case DataName.OfSnapshot(SnapshotId id) -> stored(id, seen);
+            case DataName.OfNamedSnapshot(SnapshotName given) -> {
+                Optional<SnapshotId> id = idOf(given, seen);
+                yield id.isPresent() ? stored(id.get(), seen) : file(name);
             }
-        }
-        if (name instanceof DataName.OfInstance instance && !isFile) {
-            throw new CommandFailedException(
-                    ExitCode.CONFIGURATION,
-                    whyNoDataOn(instance.id(), nodes.seen().group()));
-        }
-        return file();
+            case DataName.OfInstance(InstanceId id) ->
+                throw new CommandFailedException(ExitCode.CONFIGURATION, whyNoDataOn(id, seen.group()));
+            case DataName.Place _ -> file(name);
+        };
+    }
+
+    private Optional<SnapshotId> idOf(SnapshotName name, Observation seen) throws IOException, CommandFailedException {
+        Optional<BackupReader> backup = ownBackup(seen);
+        return backup.isEmpty()
+                ? Optional.empty()
+                : backup.get().files().names().find(name);
     }
 
     private Problem whyNoDataOn(InstanceId id, ScalingGroup group) {
@@ -288,7 +309,7 @@ final class RestoreSourceResolver {
                 invocation
                         .request()
                         .withData(DataName.LATEST, PointInTime.LATEST)
-                        .replacing(false)
+                        .without(RestoreOption.REPLACE)
                         .commandLine());
         return group.find(id)
                 .map(instance -> instance.state().terminal()
@@ -318,18 +339,18 @@ final class RestoreSourceResolver {
                         Fix.of("list the snapshots", EtcdAwsCommand.LIST_SNAPSHOTS)));
     }
 
-    private RestoreSource file() throws CommandFailedException, IOException {
-        DataName source = invocation.request().source();
-        if (source instanceof DataName.StandardInput) {
-            return RestoreSource.file("standard input", Threads.wallClock(), ports.operator()::standardInput);
-        }
-        String name = source.toString();
-        Path file = Path.of(name).toAbsolutePath();
-        requireReadable(file);
-        return RestoreSource.file(name, Files.getLastModifiedTime(file).toInstant(), () -> Files.newInputStream(file));
+    RestoreSource standardInput() {
+        return RestoreSource.file("standard input", Threads.wallClock(), ports.operator()::standardInput);
     }
 
-    private void requireReadable(Path file) throws CommandFailedException {
+    RestoreSource file(DataName.MayBeFile name) throws CommandFailedException, IOException {
+        Path file = Path.of(name.fileName()).toAbsolutePath();
+        requireReadable(file, name);
+        return RestoreSource.file(
+                name.fileName(), Files.getLastModifiedTime(file).toInstant(), () -> Files.newInputStream(file));
+    }
+
+    private void requireReadable(Path file, DataName.MayBeFile name) throws CommandFailedException {
         if (Files.isDirectory(file)) {
             throw new CommandFailedException(
                     ExitCode.CONFIGURATION,
@@ -340,12 +361,8 @@ final class RestoreSourceResolver {
             throw new CommandFailedException(
                     ExitCode.CONFIGURATION,
                     "there is no file " + file
-                            + (invocation.request().source() instanceof DataName.OfNamedSnapshot
-                                    ? ", and no snapshot of that name"
-                                    : "")
-                            + SimilarNameFinder.nearest(
-                                            invocation.request().source().toString(),
-                                            List.of(DataName.LATEST.toString()))
+                            + (name instanceof DataName.OfNamedSnapshot ? ", and no snapshot of that name" : "")
+                            + SimilarNameFinder.nearest(name.fileName(), List.of(DataName.LATEST.toString()))
                                     .map(it -> ". For the newest data, write " + it)
                                     .orElse(""),
                     Fix.of("name a file, or list the snapshots", EtcdAwsCommand.LIST_SNAPSHOTS));

@@ -45,14 +45,7 @@ public record SnapshotExporter(
 
     public Made make() throws CommandFailedException, IOException {
         try (RestoreWorkspace workspace = new RestoreWorkspace(scratch.resolve("work"))) {
-            DataDirectorySwap own = new DataDirectorySwap(node.dataDirectory(), node.present());
-            RestoreSourceResolver resolver = new RestoreSourceResolver(ports, workspace, invocation);
-            RestoreSourceLoader loader = needsGroup(own)
-                    ? resolver.inGroup(
-                            new NodeDataFinder(
-                                    ports, tool, own, workspace, ports.aws().observe()),
-                            RestoreConsent.unattended(invocation.request()))
-                    : resolver.withoutGroup(false);
+            RestoreSourceLoader loader = open(workspace);
             DataDirectoryPreparer preparer = new DataDirectoryPreparer(ports, tool, workspace, node.policy());
             return loader.use(preparer, (source, database) -> {
                 RestoreSummary.Builder lines = new RestoreSummary.Builder()
@@ -67,19 +60,41 @@ public record SnapshotExporter(
         }
     }
 
+    private RestoreSourceLoader open(RestoreWorkspace workspace) throws CommandFailedException, IOException {
+        RestoreSourceResolver resolver = new RestoreSourceResolver(ports, workspace, invocation);
+        if (invocation.location().isPresent()) {
+            return resolver.atUrl(invocation.location().get(), false);
+        }
+        DataDirectorySwap own = new DataDirectorySwap(node.dataDirectory(), node.present());
+        return switch (invocation.request().source()) {
+            case DataName.Latest() -> inGroup(resolver, own, workspace);
+            case DataName.StandardInput() -> resolver.withoutGroup(resolver.standardInput(), false);
+            case DataName.MayBeFile name ->
+                needsGroup(name, own)
+                        ? inGroup(resolver, own, workspace)
+                        : resolver.withoutGroup(resolver.file(name), false);
+        };
+    }
+
+    private RestoreSourceLoader inGroup(
+            RestoreSourceResolver resolver, DataDirectorySwap own, RestoreWorkspace workspace)
+            throws CommandFailedException, IOException {
+        return resolver.inGroup(
+                new NodeDataFinder(ports, tool, own, workspace, ports.aws().observe()),
+                RestoreConsent.unattended(invocation.request()));
+    }
+
     /**
      * Returns whether the export must observe the group to get its data. That includes a database that etcd uses, which must be streamed because a
      * copy could be torn.
      */
-    private boolean needsGroup(DataDirectorySwap own) throws IOException {
-        DataName name = invocation.request().source();
-        Path file = Path.of(name.toString()).toAbsolutePath().normalize();
-        boolean isId = name instanceof DataName.OfSnapshot
-                || name instanceof DataName.OfNamedSnapshot
-                || name instanceof DataName.OfInstance;
-        return invocation.request().isLatest()
-                || (isId && invocation.location().isEmpty() && !Files.exists(file))
-                || (file.equals(own.presentDatabase()) && own.isInUse());
+    private static boolean needsGroup(DataName.MayBeFile name, DataDirectorySwap own) throws IOException {
+        Path file = Path.of(name.fileName()).toAbsolutePath().normalize();
+        boolean isId = switch (name) {
+            case DataName.OfSnapshot _, DataName.OfNamedSnapshot _, DataName.OfInstance _ -> true;
+            case DataName.Place _ -> false;
+        };
+        return (isId && !Files.exists(file)) || (file.equals(own.presentDatabase()) && own.isInUse());
     }
 
     private Made finish(DataDirectoryPreparer.Database database, RestoreSummary summary) throws IOException {

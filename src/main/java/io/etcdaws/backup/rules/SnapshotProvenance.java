@@ -65,18 +65,25 @@ public record SnapshotProvenance(
     }
 
     public SnapshotProvenance with(SnapshotConfirmation found) {
-        return found instanceof SnapshotConfirmation.Refuted
-                ? asSuspect()
-                : new SnapshotProvenance(member, agreedAt, suspect, Optional.of(found), clusterTag);
+        return switch (found) {
+            case SnapshotConfirmation.Refuted _ -> asSuspect();
+            case SnapshotConfirmation.Confirmed _, SnapshotConfirmation.Unconfirmed _ ->
+                new SnapshotProvenance(member, agreedAt, suspect, Optional.of(found), clusterTag);
+        };
     }
 
     public Optional<MemberId> confirmedBy() {
-        return confirmation.map(it -> it instanceof SnapshotConfirmation.Confirmed confirmed ? confirmed.by() : null);
+        return confirmation.flatMap(it -> switch (it) {
+            case SnapshotConfirmation.Confirmed(MemberId by) -> Optional.of(by);
+            case SnapshotConfirmation.Unconfirmed _, SnapshotConfirmation.Refuted _ -> Optional.empty();
+        });
     }
 
     public Optional<String> whyUnconfirmed() {
-        return confirmation.map(
-                it -> it instanceof SnapshotConfirmation.Unconfirmed unconfirmed ? unconfirmed.why() : null);
+        return confirmation.flatMap(it -> switch (it) {
+            case SnapshotConfirmation.Unconfirmed(String why) -> Optional.of(why);
+            case SnapshotConfirmation.Confirmed _, SnapshotConfirmation.Refuted _ -> Optional.empty();
+        });
     }
 
     /** The end of a line about the snapshot; empty if there is no doubt. */

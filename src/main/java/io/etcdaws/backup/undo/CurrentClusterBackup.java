@@ -3,6 +3,7 @@ package io.etcdaws.backup.undo;
 import io.etcdaws.backup.BackupReader;
 import io.etcdaws.backup.changes.RevisionAtTimeFinder;
 import io.etcdaws.backup.restore.rules.PointInTime;
+import io.etcdaws.backup.restore.rules.RestoreOption;
 import io.etcdaws.backup.restore.rules.RestoreRequest;
 import io.etcdaws.backup.rules.BackupHistories;
 import io.etcdaws.backup.rules.ChangeFileName;
@@ -142,6 +143,6 @@ public final class CurrentClusterBackup {
                         then.exportingToExampleFile().commandLine())
                 .then(
                         "or take the whole cluster back. That loses all later writes, to all keys",
-                        then.replacing(true).commandLine());
+                        then.with(RestoreOption.REPLACE).commandLine());
     }
 }

@@ -8,6 +8,7 @@ import io.etcdaws.backup.rules.undo.HistorySummarizer;
 import io.etcdaws.backup.rules.undo.KeyHistoryEntry;
 import io.etcdaws.backup.rules.undo.KeySelection;
 import io.etcdaws.backup.rules.undo.KeySet;
+import io.etcdaws.backup.rules.undo.NamespaceKeys;
 import io.etcdaws.backup.rules.undo.TerminalEscaper;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.platform.etcd.KeyChange;
@@ -47,7 +48,10 @@ public final class KeyHistory {
 
     public KeyHistory(KeySet selection, boolean showsValues, Listener listener) {
         this.selection = selection;
-        this.asPrefix = selection instanceof KeySelection named ? named.keyAsPrefix() : Optional.empty();
+        this.asPrefix = switch (selection) {
+            case KeySelection named -> named.keyAsPrefix();
+            case NamespaceKeys _ -> Optional.empty();
+        };
         this.showsValues = showsValues;
         this.listener = listener;
         this.summarizer = new HistorySummarizer(listener::changed);

@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.backup.rules.namespace.GarbageCollectorState;
-import io.etcdaws.backup.rules.namespace.NamespaceKeys;
 import io.etcdaws.backup.rules.namespace.NamespaceObjectSelection;
 import io.etcdaws.backup.rules.namespace.ObjectSkipReason;
+import io.etcdaws.backup.rules.undo.NamespaceKeys;
 import io.etcdaws.backup.undo.FakeKeys;
 import io.etcdaws.backup.undo.KeysAtRevision;
 import io.etcdaws.backup.undo.UndoScratchSpace;

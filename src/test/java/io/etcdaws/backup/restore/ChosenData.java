@@ -11,6 +11,7 @@ import io.etcdaws.platform.etcd.KeyChange;
 import io.etcdaws.platform.protobuf.ProtobufReader;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -25,7 +26,7 @@ public record ChosenData(DataStateVersion version, Map<String, String> keys, Lis
                             new FakePorts(scratch).ports(),
                             workspace,
                             RestoreExecutor.Invocation.unattended(command, Duration.ZERO))
-                    .withoutGroup(false);
+                    .atUrl(URI.create(command.source().toString()), false);
             RestoreSource source = loader.choose();
             List<String> warnings =
                     loader.lines(source.candidate().version().revision()).lines();

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.Samples;
+import io.etcdaws.backup.restore.rules.RestoreOption;
 import io.etcdaws.backup.restore.rules.RestoreRequest;
 import io.etcdaws.backup.rules.SnapshotProvenance;
 import io.etcdaws.model.DataDirectory;
@@ -56,7 +57,7 @@ class DifferingDataTest {
     void anAcceptedLossTakesTheBackup() throws Exception {
         NodeWithKeys node = nodeWith(BackupCase.INTACT);
 
-        node.restore(LATEST.acceptingLoss(true), "");
+        node.restore(LATEST.with(RestoreOption.ACCEPT_LOSS), "");
 
         node.assertServes(30);
     }
@@ -66,8 +67,8 @@ class DifferingDataTest {
         NodeWithKeys node = nodeWith(BackupCase.EMPTY);
 
         node.restore(
-                Advised.by(
-                        assertThrows(CommandFailedException.class, () -> node.restore(LATEST.acceptingLoss(true), ""))),
+                Advised.by(assertThrows(
+                        CommandFailedException.class, () -> node.restore(LATEST.with(RestoreOption.ACCEPT_LOSS), ""))),
                 "");
 
         node.assertServes(35);

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.etcdaws.Samples;
 import io.etcdaws.backup.restore.rules.InventoryEntry;
 import io.etcdaws.backup.restore.rules.RestoreInventory;
+import io.etcdaws.backup.restore.rules.RestoreOption;
 import io.etcdaws.backup.restore.rules.RestoreRequest;
 import io.etcdaws.backup.rules.ChangeFileName;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
@@ -47,7 +48,7 @@ class FirstRevisionTest {
                 return Optional.of(SnapshotRepository.of(present, "etcd")).filter(any -> written.isEmpty());
             }
         };
-        node.restore(RestoreRequest.of("c1/2026-01-01T122000Z").acceptingLoss(true), "");
+        node.restore(RestoreRequest.of("c1/2026-01-01T122000Z").with(RestoreOption.ACCEPT_LOSS), "");
         node.assertServes(20);
         return MemberFiles.in(node.directory).read().keys().revision();
     }

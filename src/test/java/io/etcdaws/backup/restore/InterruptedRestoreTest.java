@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.backup.restore.rules.DataName;
 import io.etcdaws.backup.restore.rules.PointInTime;
+import io.etcdaws.backup.restore.rules.RestoreOption;
 import io.etcdaws.backup.restore.rules.RestoreRequest;
 import io.etcdaws.membership.rules.advice.UnfinishedRestore;
 import io.etcdaws.model.ClusterTag;
@@ -231,7 +232,7 @@ class InterruptedRestoreTest extends RestoreFixture {
     class Leases {
         private static final RestoreRequest LATEST = RestoreRequest.LATEST;
         private static final RestoreRequest GO_BACK =
-                RestoreRequest.of(new DataName.OfSnapshot(BackupCase.idOf(20))).replacing(true);
+                RestoreRequest.of(new DataName.OfSnapshot(BackupCase.idOf(20))).with(RestoreOption.REPLACE);
         private static final String REVOKED = "All leases end";
 
         private NodeWithKeys node() throws IOException {
@@ -266,12 +267,12 @@ class InterruptedRestoreTest extends RestoreFixture {
         })
         void preparedDataIsUsedOnlyByACommandWithTheSameOption(boolean first, boolean second, boolean isRecordLost)
                 throws Exception {
-            NodeWithKeys node = killedBeforePlacing(LATEST.revokingLeases(first));
+            NodeWithKeys node = killedBeforePlacing(LATEST.with(RestoreOption.REVOKE_LEASES, first));
             if (isRecordLost) {
                 loseRecord(node);
             }
 
-            node.restore(LATEST.revokingLeases(second), "");
+            node.restore(LATEST.with(RestoreOption.REVOKE_LEASES, second), "");
 
             node.assertServes(35);
             assertEquals(first == second, node.said.startsWith("Finishing"), node.said);
@@ -283,7 +284,7 @@ class InterruptedRestoreTest extends RestoreFixture {
         void aRestoreOfTheLastSnapshotStillGoesBackIfTheOptionIsAdded() throws Exception {
             NodeWithKeys node = killedBeforePlacing(GO_BACK);
 
-            node.restore(GO_BACK.revokingLeases(true), "");
+            node.restore(GO_BACK.with(RestoreOption.REVOKE_LEASES), "");
 
             node.assertServes(20);
             assertTrue(node.said.contains(REVOKED), node.said);
@@ -293,15 +294,16 @@ class InterruptedRestoreTest extends RestoreFixture {
         @CsvSource({"true, false", "false, false", "true, true", "false, true"})
         void dataThatIsInPlaceIsOnlyFinishedWithTheOptionOfItsRestore(boolean first, boolean replace) throws Exception {
             NodeWithKeys node = node();
-            RestoreRequest call = (replace ? GO_BACK : LATEST).revokingLeases(first);
+            RestoreRequest call = (replace ? GO_BACK : LATEST).with(RestoreOption.REVOKE_LEASES, first);
             node.oldClusterServes = replace;
             node.unitRuns = false;
             assertThrows(CommandFailedException.class, () -> node.restore(call, ""));
             node.unitRuns = true;
             node.clock = node.clock.minus(Duration.ofMinutes(5));
 
-            RestoreRequest advice = Advised.by(
-                    assertThrows(CommandFailedException.class, () -> node.restore(call.revokingLeases(!first), "")));
+            RestoreRequest advice = Advised.by(assertThrows(
+                    CommandFailedException.class,
+                    () -> node.restore(call.with(RestoreOption.REVOKE_LEASES, !first), "")));
 
             assertEquals(call, advice);
             node.said = "";
@@ -313,7 +315,7 @@ class InterruptedRestoreTest extends RestoreFixture {
         @ParameterizedTest
         @ValueSource(booleans = {true, false})
         void statusAdvisesTheOptionOfTheInterruptedRestore(boolean revokes) throws Exception {
-            NodeWithKeys node = killedBeforePlacing(GO_BACK.revokingLeases(revokes));
+            NodeWithKeys node = killedBeforePlacing(GO_BACK.with(RestoreOption.REVOKE_LEASES, revokes));
 
             String advice =
                     UnfinishedRestore.in(node.observe()).orElseThrow().fix().toString();
@@ -323,7 +325,7 @@ class InterruptedRestoreTest extends RestoreFixture {
 
         @Test
         void theAdviceAfterALostRecordKeepsTheOption() throws Exception {
-            RestoreRequest call = GO_BACK.revokingLeases(true);
+            RestoreRequest call = GO_BACK.with(RestoreOption.REVOKE_LEASES);
             NodeWithKeys node = killedBeforePlacing(call);
             loseRecord(node);
 

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.fail;
 
 import io.etcdaws.backup.restore.rules.LostBackupFiles;
 import io.etcdaws.backup.restore.rules.PointInTime;
+import io.etcdaws.backup.restore.rules.RestoreOption;
 import io.etcdaws.backup.restore.rules.RestoreRequest;
 import io.etcdaws.backup.rules.DataStateVersion;
 import io.etcdaws.backup.snapshot.GroupBackupLocation;
@@ -341,7 +342,7 @@ class LostFilesTest {
         assertEquals(ExitCode.REFUSED, refusal.exitCode());
         assertTrue(String.valueOf(refusal.getMessage()).contains(code), refusal::getMessage);
         assertEquals(bucket.last, restore(bucket, Advised.by(refusal)));
-        assertEquals(bucket.last, restore(bucket, LATEST.acceptingLoss(true)));
+        assertEquals(bucket.last, restore(bucket, LATEST.with(RestoreOption.ACCEPT_LOSS)));
     }
 
     @ParameterizedTest

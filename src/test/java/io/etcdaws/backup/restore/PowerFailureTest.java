@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.etcdaws.RewritingLoader;
 import io.etcdaws.Samples;
 import io.etcdaws.backup.restore.rules.PointInTime;
+import io.etcdaws.backup.restore.rules.RestoreOption;
 import io.etcdaws.backup.restore.rules.RestoreRequest;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.model.ClusterTag;
@@ -61,7 +62,7 @@ class PowerFailureTest {
             node.oldClusterServes = revision < 35;
             RestoreRequest call = RestoreRequest.of(
                             this == LAST_SNAPSHOT ? BackupCase.idOf(20).toString() : "latest")
-                    .replacing(node.oldClusterServes);
+                    .with(RestoreOption.REPLACE, node.oldClusterServes);
             if (this == RELATIVE_TIME) {
                 node.restore(
                         call.at(PointInTime.at(BackupCase.timeOf(Samples.CLUSTER, isLater ? 25 : 15))),

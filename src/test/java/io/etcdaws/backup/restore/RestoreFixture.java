@@ -5,6 +5,7 @@ import io.etcdaws.backup.restore.RestoreExecutor.Invocation;
 import io.etcdaws.backup.restore.RestoreExecutor.Target;
 import io.etcdaws.backup.restore.replay.ChangeReplayer;
 import io.etcdaws.backup.restore.rules.PointInTime;
+import io.etcdaws.backup.restore.rules.RestoreOption;
 import io.etcdaws.backup.restore.rules.RestoreRequest;
 import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
@@ -124,7 +125,10 @@ abstract class RestoreFixture {
                 Samples.policy(Role.MEMBER, false),
                 false);
         Invocation request = new Invocation(
-                RestoreRequest.of(source).at(until).replacing(replace).acceptingLoss(acceptsLoss),
+                RestoreRequest.of(source)
+                        .at(until)
+                        .with(RestoreOption.REPLACE, replace)
+                        .with(RestoreOption.ACCEPT_LOSS, acceptsLoss),
                 SnapshotLocations.parseArgument(source),
                 true,
                 TIMEOUT,

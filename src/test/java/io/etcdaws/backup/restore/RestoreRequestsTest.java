@@ -9,6 +9,7 @@ import io.etcdaws.backup.changes.ChangeFileWriter;
 import io.etcdaws.backup.restore.rules.InventoryEntry;
 import io.etcdaws.backup.restore.rules.PointInTime;
 import io.etcdaws.backup.restore.rules.RestoreConsent;
+import io.etcdaws.backup.restore.rules.RestoreOption;
 import io.etcdaws.backup.restore.rules.RestoreRequest;
 import io.etcdaws.backup.restore.rules.RestoreSelection;
 import io.etcdaws.backup.rules.ChangeFileName;
@@ -165,7 +166,7 @@ class RestoreRequestsTest {
         FakePorts fake = new FakePorts(directory);
         DataDirectorySwap data =
                 new DataDirectorySwap(directory, new EtcdData(directory, EtcdData.Origin.SETTING, Optional.empty()));
-        RestoreRequest call = RestoreRequest.LATEST.at(until).acceptingLoss(true);
+        RestoreRequest call = RestoreRequest.LATEST.at(until).with(RestoreOption.ACCEPT_LOSS);
         try (RestoreWorkspace workspace = data.workspace();
                 SnapshotStore s3 = new S3Store(
                         KIT.system(),

@@ -8,6 +8,7 @@ import io.etcdaws.Samples;
 import io.etcdaws.backup.restore.ports.RestorePorts;
 import io.etcdaws.backup.restore.rules.PointInTime;
 import io.etcdaws.backup.restore.rules.RestoreCandidate;
+import io.etcdaws.backup.restore.rules.RestoreOption;
 import io.etcdaws.backup.restore.rules.RestoreRequest;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.model.DecisionPolicy;
@@ -184,7 +185,7 @@ class RestoreSelectionTableTest {
                 call, SnapshotLocations.parseArgument(call.source().toString()), !asks, Duration.ZERO, "");
         Runnable endClock = GroupCase.useClock();
         try {
-            if (call.exportTo().isPresent()) {
+            if (call.isExport()) {
                 try (ScratchDirectory scratch = ScratchDirectory.in(directory)) {
                     return "revision "
                             + new SnapshotExporter(ports, TOOL, target, invocation, scratch.path())
@@ -217,7 +218,7 @@ class RestoreSelectionTableTest {
     private static String adviceOf(CommandFailedException refusal, RestoreRequest refused) {
         List<Advised> advice = Advised.allIn(refusal.problem());
         advice.forEach(
-                it -> assertEquals(refused.exportTo(), it.request().exportTo(), "an export never advises a restore"));
+                it -> assertEquals(refused.target(), it.request().target(), "an export never advises a restore"));
         return advice.stream()
                 .map(it -> it.on().map(id -> ", on " + id).orElse("") + " -> "
                         + it.request().commandLine().words().stream()
@@ -239,8 +240,8 @@ class RestoreSelectionTableTest {
                 .orElse(words.get(0));
         return RestoreRequest.of(source)
                 .at(momentIn(words))
-                .replacing(words.contains("--replace"))
-                .acceptingLoss(words.contains("--accept-data-loss"));
+                .with(RestoreOption.REPLACE, words.contains("--replace"))
+                .with(RestoreOption.ACCEPT_LOSS, words.contains("--accept-data-loss"));
     }
 
     private static PointInTime momentIn(List<String> words) {

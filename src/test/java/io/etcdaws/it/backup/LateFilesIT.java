@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.etcdaws.backup.restore.Advised;
 import io.etcdaws.backup.restore.ChosenData;
 import io.etcdaws.backup.restore.RestoreRefusedException;
+import io.etcdaws.backup.restore.rules.RestoreOption;
 import io.etcdaws.backup.restore.rules.RestoreRequest;
 import io.etcdaws.backup.snapshot.ChangeFileDirectory;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
@@ -149,12 +150,13 @@ class LateFilesIT extends RecordingTest {
         long newest = replication.newestWhole(files);
         if (newest == 0) {
             assertSays(
-                    String.valueOf(assertThrows(CommandFailedException.class, () -> choose(plain.acceptingLoss(true)))
+                    String.valueOf(assertThrows(
+                                    CommandFailedException.class, () -> choose(plain.with(RestoreOption.ACCEPT_LOSS)))
                             .getMessage()),
                     "no snapshot");
             return;
         }
-        ChosenData accepted = assertGives(newest, plain.acceptingLoss(true));
+        ChosenData accepted = assertGives(newest, plain.with(RestoreOption.ACCEPT_LOSS));
         try {
             assertGives(newest, plain);
             assertEquals(replication.newestShown(files), newest, "later data is lost without consent");

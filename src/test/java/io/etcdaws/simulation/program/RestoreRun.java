@@ -8,7 +8,7 @@ import io.etcdaws.backup.restore.RestoreRefusedException;
 import io.etcdaws.backup.restore.rules.DataName;
 import io.etcdaws.backup.restore.rules.PointInTime;
 import io.etcdaws.backup.restore.rules.RestoreCandidate;
-import io.etcdaws.backup.restore.rules.RestoreCommandLine;
+import io.etcdaws.backup.restore.rules.RestoreOption;
 import io.etcdaws.backup.restore.rules.RestoreRequest;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.model.ClusterTag;
@@ -153,7 +153,7 @@ public final class RestoreRun extends SimulatedPorts {
                                 invocation.request().source().toString())
                         + invocation.request().until().asOption()
                         + (invocation.request().replace() ? " --replace" : "")
-                        + (invocation.request().acceptsLoss() ? " " + RestoreCommandLine.ACCEPT_LOSS : ""));
+                        + (invocation.request().acceptsLoss() ? " " + RestoreOption.ACCEPT_LOSS : ""));
         try (RestoreExecutor restore = restore(files.directory, files, invocation)) {
             Question question = new Question(
                     invocation.request().until(), world.time.now(), StoredDates.of(world), purpose.acceptsSuspect);

@@ -8,6 +8,7 @@ import io.etcdaws.backup.restore.ports.RestorePorts;
 import io.etcdaws.backup.restore.replay.ChangeReplayer;
 import io.etcdaws.backup.restore.rules.MachineBoot;
 import io.etcdaws.backup.restore.rules.PointInTime;
+import io.etcdaws.backup.restore.rules.RestoreOption;
 import io.etcdaws.backup.restore.rules.RestoreRequest;
 import io.etcdaws.backup.rules.SnapshotConfirmation;
 import io.etcdaws.backup.snapshot.SnapshotConfirmer;
@@ -96,7 +97,10 @@ abstract class SimulatedPorts
     /** With {@code --yes}. */
     static RestoreExecutor.Invocation request(String source, PointInTime until, boolean replace, boolean acceptsLoss) {
         return RestoreExecutor.Invocation.unattended(
-                RestoreRequest.of(source).at(until).replacing(replace).acceptingLoss(acceptsLoss),
+                RestoreRequest.of(source)
+                        .at(until)
+                        .with(RestoreOption.REPLACE, replace)
+                        .with(RestoreOption.ACCEPT_LOSS, acceptsLoss),
                 Duration.ofMinutes(2));
     }
 

@@ -5,6 +5,7 @@ import io.etcdaws.backup.restore.RestoreExecutor;
 import io.etcdaws.backup.restore.RestoreRefusedException;
 import io.etcdaws.backup.restore.ports.RestorePorts;
 import io.etcdaws.backup.restore.rules.RestoreCommandLine;
+import io.etcdaws.backup.restore.rules.RestoreOption;
 import io.etcdaws.backup.restore.rules.RestoreRequest;
 import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.advice.Fix;
@@ -54,7 +55,7 @@ public final class BootstrapCommand implements MutatingCommand<BootstrapCommand.
                 EtcdSnapshotTool::find,
                 RestoreExecutor.Target.toReplace(settings),
                 RestoreExecutor.Invocation.unattended(
-                        RestoreRequest.of(source.url()).acceptingLoss(source.acceptsLoss()),
+                        RestoreRequest.of(source.url()).with(RestoreOption.ACCEPT_LOSS, source.acceptsLoss()),
                         settings.reconcile().timeout()));
         return new Plan(restore, restore.describe(restore.next()));
     }

@@ -4,7 +4,7 @@ import io.etcdaws.backup.ports.BackupAccess;
 import io.etcdaws.backup.restore.RestoreExecutor;
 import io.etcdaws.backup.restore.RestorePreview;
 import io.etcdaws.backup.restore.ports.RestorePorts;
-import io.etcdaws.backup.restore.rules.RestoreCommandLine;
+import io.etcdaws.backup.restore.rules.RestoreOption;
 import io.etcdaws.backup.restore.rules.RestoreRequest;
 import io.etcdaws.backup.rules.DataStateVersion;
 import io.etcdaws.platform.CommandFailedException;
@@ -39,7 +39,7 @@ public final class InspectCommand implements ReadOnlyCommand {
                         "Show the last moment of a backup, and what a new group needs to restore it.")
                 .withDetails(
                         "It reads the descriptions and the last changes, and needs no etcd. It fails if they show that a restore would require "
-                                + RestoreCommandLine.ACCEPT_LOSS + ".")
+                                + RestoreOption.ACCEPT_LOSS + ".")
                 .withOptions(
                         BackupAccess.FROM, RestoreSourceOptions.ACCEPT_LOSS, BackupAccess.AS_OF, CommonOptions.CONFIG)
                 .withExample(
@@ -61,7 +61,7 @@ public final class InspectCommand implements ReadOnlyCommand {
         URI url = parsedCommandLine.value(BackupAccess.FROM).orElseThrow();
         RestoreRequest request = RestoreRequest.of(url.toString())
                 .readingAsOf(parsedCommandLine.value(BackupAccess.AS_OF).map(UserTime::instant))
-                .acceptingLoss(parsedCommandLine.has(RestoreSourceOptions.ACCEPT_LOSS))
+                .with(RestoreOption.ACCEPT_LOSS, parsedCommandLine.has(RestoreSourceOptions.ACCEPT_LOSS))
                 .exportingTo(EXPORTED);
         RestoreExecutor.Invocation invocation = new RestoreExecutor.Invocation(
                 request, Optional.of(url), true, session.settings().reconcile().timeout(), "");

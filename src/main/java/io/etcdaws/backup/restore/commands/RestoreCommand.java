@@ -4,7 +4,7 @@ import io.etcdaws.backup.ports.BackupAccess;
 import io.etcdaws.backup.restore.RestoreExecutor;
 import io.etcdaws.backup.restore.RestorePlan;
 import io.etcdaws.backup.restore.ports.RestorePorts;
-import io.etcdaws.backup.restore.rules.RestoreCommandLine;
+import io.etcdaws.backup.restore.rules.RestoreOption;
 import io.etcdaws.membership.ClusterAccess;
 import io.etcdaws.model.check.Finding;
 import io.etcdaws.model.etcd.ClusterId;
@@ -30,15 +30,16 @@ import sun.misc.SignalHandler;
 public final class RestoreCommand implements MutatingCommand<RestoreCommand.Plan> {
 
     private static final Option<Boolean> REPLACE = Option.flag(
-                    "--replace", "Replace a cluster that serves. Everything written after the restored data is lost.")
+                    RestoreOption.REPLACE.toString(),
+                    "Replace a cluster that serves. Everything written after the restored data is lost.")
             .asConsent();
 
     private static final Option<Boolean> REVOKE_LEASES = Option.flag(
-            RestoreCommandLine.REVOKE_LEASES,
+            RestoreOption.REVOKE_LEASES.toString(),
             "End all leases, and delete their keys, before the restored cluster serves. Applications then elect their leaders again.");
 
     private static final Option<Boolean> OLD_USERS = Option.flag(
-            RestoreCommandLine.OLD_USERS,
+            RestoreOption.OLD_USERS.toString(),
             "Also take the users, the roles and the authentication back. Without it, they stay as they are now.");
     private static final Option<Boolean> YES =
             Option.flag("--yes", "Do not ask for confirmation.").asConsent();
@@ -102,9 +103,9 @@ public final class RestoreCommand implements MutatingCommand<RestoreCommand.Plan
         ParsedCommandLine parsedCommandLine = session.invocation();
         RestoreExecutor.Invocation invocation = RestoreSourceOptions.invocation(
                 session,
-                request -> request.replacing(parsedCommandLine.has(REPLACE))
-                        .revokingLeases(parsedCommandLine.has(REVOKE_LEASES))
-                        .withOldUsers(parsedCommandLine.has(OLD_USERS)),
+                request -> request.with(RestoreOption.REPLACE, parsedCommandLine.has(REPLACE))
+                        .with(RestoreOption.REVOKE_LEASES, parsedCommandLine.has(REVOKE_LEASES))
+                        .with(RestoreOption.OLD_USERS, parsedCommandLine.has(OLD_USERS)),
                 parsedCommandLine.has(YES));
         try {
             return new LostFilesAdvice(session).around(same -> prepare(same, invocation), Optional.of(invocation));

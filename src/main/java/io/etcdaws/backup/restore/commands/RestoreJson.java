@@ -44,9 +44,13 @@ final class RestoreJson {
 
     /** The data of an interrupted restore was chosen by its first run, so that plan has only its lines. */
     static Map<String, Object> of(RestorePlan plan) {
-        if (!(plan instanceof RestorePlan.Begin begin)) {
-            return new LinkedHashMap<>(Map.of("plan", plan.lines()));
-        }
+        return switch (plan) {
+            case RestorePlan.Begin begin -> ofNew(begin);
+            case RestorePlan.Finish _, RestorePlan.Cancel _ -> new LinkedHashMap<>(Map.of("plan", plan.lines()));
+        };
+    }
+
+    private static Map<String, Object> ofNew(RestorePlan.Begin begin) {
         Map<String, Object> json = of(begin.summary());
         LeasesAndUsers.Leases leases = begin.kept().leases();
         LeasesAndUsers.Users users = begin.kept().users();

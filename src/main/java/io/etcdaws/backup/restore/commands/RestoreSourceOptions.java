@@ -5,6 +5,7 @@ import io.etcdaws.backup.restore.RestoreExecutor;
 import io.etcdaws.backup.restore.rules.DataName;
 import io.etcdaws.backup.restore.rules.PointInTime;
 import io.etcdaws.backup.restore.rules.RestoreCommandLine;
+import io.etcdaws.backup.restore.rules.RestoreOption;
 import io.etcdaws.backup.restore.rules.RestoreRequest;
 import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.Fix;
@@ -42,7 +43,7 @@ final class RestoreSourceOptions {
             RestoreSourceOptions::parseRevision,
             "With latest or a group's URL: the state at this revision. N@CLUSTER also names the cluster.");
     static final Option<Boolean> ACCEPT_LOSS = Option.flag(
-                    RestoreCommandLine.ACCEPT_LOSS,
+                    RestoreOption.ACCEPT_LOSS.toString(),
                     "Go on although newer data exists, or may exist, that this machine cannot get.")
             .asConsent();
 
@@ -82,8 +83,8 @@ final class RestoreSourceOptions {
         RestoreRequest request = RestoreRequest.of(source)
                 .at(moment(parsedCommandLine))
                 .readingAsOf(parsedCommandLine.value(BackupAccess.AS_OF).map(UserTime::instant))
-                .acceptingLoss(parsedCommandLine.has(ACCEPT_LOSS))
-                .asDryRun(parsedCommandLine.has(CommonOptions.DRY_RUN));
+                .with(RestoreOption.ACCEPT_LOSS, parsedCommandLine.has(ACCEPT_LOSS))
+                .with(RestoreOption.DRY_RUN, parsedCommandLine.has(CommonOptions.DRY_RUN));
         return new RestoreExecutor.Invocation(
                 completed.apply(request),
                 SnapshotLocations.parseArgument(source),

@@ -70,7 +70,7 @@ public record AuthChangeRanking(RestoreCandidate data, List<DataLoss> warnings) 
                         .at()
                         .isAfter(inventory.baseOf(chosen).version().at()));
         return Stream.concat(onNodes, unusable)
-                .filter(it -> selection.intent() instanceof RestoreIntent.Latest && !it.equals(chosen))
+                .filter(it -> selection.intent().wantsLatest() && !it.equals(chosen))
                 .filter(it -> it.isOfSameCluster(chosen) && !inventory.isSuspect(it))
                 .toList();
     }

@@ -7,6 +7,7 @@ import io.etcdaws.backup.rules.DataStateVersion;
 import io.etcdaws.backup.rules.SnapshotProvenance;
 import io.etcdaws.backup.rules.TimeProof;
 import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.advice.ProblemText;
 import io.etcdaws.model.advice.ProblemText.Rerun;
 import io.etcdaws.model.check.SafetyCheckResult;
@@ -41,9 +42,8 @@ final class DataLossRules {
         this.flawed = ranking.all().stream()
                 .filter(it -> inventory.flawOf(it).isPresent())
                 .toList();
-        RestoreCandidateRanking latest = intent instanceof RestoreIntent.Latest
-                ? ranking
-                : new RestoreCandidateRanking(RestoreIntent.plainLatest(), inventory);
+        RestoreCandidateRanking latest =
+                intent.wantsLatest() ? ranking : new RestoreCandidateRanking(RestoreIntent.plainLatest(), inventory);
         this.latestStored = latest.all().stream()
                 .filter(it -> it.isStored() && latest.takes(it) && latest.isUsable(it))
                 .findFirst();
@@ -74,7 +74,7 @@ final class DataLossRules {
 
     /** Returns {@code need} if the operator wants the latest data. An operator who asks for older data is only told about the loss. */
     static Need unlessDeliberate(RestoreIntent intent, Need need) {
-        return intent instanceof RestoreIntent.Latest ? need : Need.NOTHING;
+        return intent.wantsLatest() ? need : Need.NOTHING;
     }
 
     private boolean isElsewhere() {
@@ -88,7 +88,7 @@ final class DataLossRules {
         for (RestoreCandidate other : flawed) {
             InventoryEntry.Flaw flaw = inventory.flawOf(other).orElseThrow();
             if (flaw.kind() == InventoryEntry.Flaw.Kind.UNCHECKED) {
-                if (intent instanceof RestoreIntent.Latest && ranking.isNewer(other, data)) {
+                if (intent.wantsLatest() && ranking.isNewer(other, data)) {
                     losses.putIfAbsent(flaw, lossOf(flaw));
                 }
             } else if (flaw.kind() == InventoryEntry.Flaw.Kind.FAILED || ranking.isNewer(other, data)) {
@@ -179,9 +179,7 @@ final class DataLossRules {
         boolean isInMoment = until.time()
                 .map(time -> hidden.id().filter(id -> id.at().isAfter(time)).isEmpty())
                 .orElseGet(() -> until.cluster().stream().allMatch(hidden.cluster()::equals));
-        return !(intent instanceof RestoreIntent.Named)
-                && isInMoment
-                && hidden.mayBeLaterThan(data.version(), inventory.tag());
+        return !intent.namesData() && isInMoment && hidden.mayBeLaterThan(data.version(), inventory.tag());
     }
 
     /** The members of a cluster that serves have all writes, wherever its backup is. */
@@ -233,7 +231,7 @@ final class DataLossRules {
      * instead.
      */
     private Optional<DataLoss> laterCluster(RestoreCandidate data) {
-        if (intent instanceof RestoreIntent.Named
+        if (intent.namesData()
                 || data.version().cluster().isEmpty()
                 || inventory.all(InventoryEntry.Hidden.class).anyMatch(it -> mayBeWanted(it, data))) {
             return Optional.empty();
@@ -358,7 +356,7 @@ final class DataLossRules {
                 .map(mark -> DataLoss.distrusted(
                         Need.CONFIRMATION,
                         SnapshotProvenance.describeSuspect(mark),
-                        Fix.of("to replay them nevertheless, add " + RestoreCommandLine.ACCEPT_LOSS)));
+                        Fix.of("to replay them nevertheless, add " + RestoreOption.ACCEPT_LOSS)));
         Optional<DataLoss> end = Optional.empty();
         if (intent.until().isBeyond(data.version().revision())) {
             String why = stop.or(() -> changes.isEmpty()
@@ -368,7 +366,7 @@ final class DataLossRules {
             end = Optional.of(DataLoss.unread(
                     Need.OTHER_DATA,
                     "revision " + intent.until().revision().orElseThrow() + " cannot be restored, because " + why));
-        } else if (stop.isPresent() && intent instanceof RestoreIntent.Latest) {
+        } else if (stop.isPresent() && intent.wantsLatest()) {
             end = changes.map(it -> DataLoss.newer(
                     it.losesRecorded() ? Need.CONFIRMATION : Need.NOTHING,
                     "the recorded changes end at revision " + it.revision() + ", because " + stop.get(),
@@ -389,7 +387,7 @@ final class DataLossRules {
     }
 
     private Stream<DataLoss> lostFiles(RestoreCandidate data) {
-        if (intent instanceof RestoreIntent.AtMoment || intent instanceof RestoreIntent.Named) {
+        if (!intent.wantsLatest()) {
             return Stream.empty();
         }
         return inventory
@@ -402,7 +400,7 @@ final class DataLossRules {
      * may be later than their answers.
      */
     private Optional<DataLoss> reachedLater(RestoreCandidate data) {
-        if (!(intent instanceof RestoreIntent.Latest)) {
+        if (!intent.wantsLatest()) {
             return lostBeforeMoment(data);
         }
         if (inventory.group().filter(seen -> seen.clusters().serves()).isPresent()) {
@@ -458,16 +456,19 @@ final class DataLossRules {
      * found.
      */
     private static Optional<DataLoss> lossShownBy(SafetyCheckResult<LostBackupFiles> search, RestoreCandidate data) {
-        if (search instanceof SafetyCheckResult.CouldNotRun<LostBackupFiles> unknown) {
-            return Optional.of(DataLoss.unread(
-                    Need.CONFIRMATION,
-                    "newer files of the backup may have been deleted, and etcd-aws cannot check that ("
-                            + unknown.cause().text() + ")",
-                    TRY_AGAIN));
-        }
-        return LostBackupFiles.foundBy(search)
-                .filter(it -> it.isBeyond(data.version()))
-                .map(_ -> DataLoss.newer(Need.CONFIRMATION, "the newest files of the backup are lost"));
+        return switch (search) {
+            case SafetyCheckResult.Passed() -> Optional.empty();
+            case SafetyCheckResult.Failed(LostBackupFiles lost) ->
+                lost.isBeyond(data.version())
+                        ? Optional.of(DataLoss.newer(Need.CONFIRMATION, "the newest files of the backup are lost"))
+                        : Optional.empty();
+            case SafetyCheckResult.CouldNotRun(Problem cause) ->
+                Optional.of(DataLoss.unread(
+                        Need.CONFIRMATION,
+                        "newer files of the backup may have been deleted, and etcd-aws cannot check that ("
+                                + cause.text() + ")",
+                        TRY_AGAIN));
+        };
     }
 
     /** Returns notes on the newer data that the restored cluster replaces. The nodes and the store have the same writes, so each cluster gets one note. */

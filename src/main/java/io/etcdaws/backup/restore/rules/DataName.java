@@ -10,6 +10,13 @@ public sealed interface DataName {
     DataName LATEST = new Latest();
     DataName STANDARD_INPUT = new StandardInput();
 
+    /** A name that a file can have, too. Such a file comes before a snapshot or an instance of that name. */
+    sealed interface MayBeFile extends DataName {
+        default String fileName() {
+            return toString();
+        }
+    }
+
     /** Names the data of the group, on its nodes or in its backup. */
     record Latest() implements DataName {
         @Override
@@ -19,15 +26,15 @@ public sealed interface DataName {
     }
 
     /** Names a snapshot in the group's backup. */
-    record OfSnapshot(SnapshotId id) implements DataName {
+    record OfSnapshot(SnapshotId id) implements MayBeFile {
         @Override
         public String toString() {
             return id.toString();
         }
     }
 
-    /** Names a snapshot in the group's backup by the name that an operator has given to it. A file of that name comes first, as it does for an id. */
-    record OfNamedSnapshot(SnapshotName name) implements DataName {
+    /** Names a snapshot in the group's backup by the name that an operator has given to it. */
+    record OfNamedSnapshot(SnapshotName name) implements MayBeFile {
         @Override
         public String toString() {
             return name.text();
@@ -35,7 +42,7 @@ public sealed interface DataName {
     }
 
     /** Names the data of the etcd on an instance. */
-    record OfInstance(InstanceId id) implements DataName {
+    record OfInstance(InstanceId id) implements MayBeFile {
         @Override
         public String toString() {
             return id.value();
@@ -50,7 +57,7 @@ public sealed interface DataName {
     }
 
     /** Names a file or a backup by its path or URL. Only the machine or the store can tell which of the two is there. */
-    record Place(String text) implements DataName {
+    record Place(String text) implements MayBeFile {
         @Override
         public String toString() {
             return text;

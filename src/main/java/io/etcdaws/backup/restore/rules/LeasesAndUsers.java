@@ -92,7 +92,7 @@ public record LeasesAndUsers(Optional<RestoreCandidate> newest, boolean untilSto
         if (!leases.kept.isEmpty() && !state.isOnNode() && !untilStop) {
             lines.add("If a lock has changed hands after revision "
                     + state.version().revision() + ", two clients can hold it. To prevent that, add "
-                    + RestoreCommandLine.REVOKE_LEASES);
+                    + RestoreOption.REVOKE_LEASES);
         }
     }
 
@@ -109,7 +109,7 @@ public record LeasesAndUsers(Optional<RestoreCandidate> newest, boolean untilSto
         if (!users.users.isEmpty() || !users.roles.isEmpty()) {
             lines.add(
                     stay
-                            ? "To take the users and roles back, too, add " + RestoreCommandLine.OLD_USERS
+                            ? "To take the users and roles back, too, add " + RestoreOption.OLD_USERS
                             : "These changes of users and roles are taken back");
         }
     }

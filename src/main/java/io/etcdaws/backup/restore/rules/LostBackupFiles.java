@@ -44,9 +44,10 @@ public record LostBackupFiles(
 
     /** Returns the loss that the search has found, or empty if it found none or could not run. */
     public static Optional<LostBackupFiles> foundBy(SafetyCheckResult<LostBackupFiles> search) {
-        return search instanceof SafetyCheckResult.Failed<LostBackupFiles> lost
-                ? Optional.of(lost.finding())
-                : Optional.empty();
+        return switch (search) {
+            case SafetyCheckResult.Failed(LostBackupFiles lost) -> Optional.of(lost);
+            case SafetyCheckResult.Passed(), SafetyCheckResult.CouldNotRun(var _) -> Optional.empty();
+        };
     }
 
     /** Returns the time when the losses began. */

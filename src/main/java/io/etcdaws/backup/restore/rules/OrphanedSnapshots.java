@@ -20,7 +20,8 @@ import java.util.Optional;
  */
 public record OrphanedSnapshots(RestoreCandidate best, RestoreRequest request, boolean isAbandoned) {
     /** The advised restore has {@code --replace}, because the new cluster serves by the time that the command is run. */
-    public static final RestoreConsent TERMS = new RestoreConsent(RestoreRequest.LATEST.replacing(true), false, true);
+    public static final RestoreConsent TERMS =
+            new RestoreConsent(RestoreRequest.LATEST.with(RestoreOption.REPLACE), false, true);
 
     /** A cluster counts as new for this long. One that has served for longer than a weekend is assumed to be intended. */
     private static final Duration NEW_FOR = Duration.ofDays(3);

@@ -19,7 +19,11 @@ public record RequestedData(DataName source, PointInTime until, Optional<Instant
             "(?s)(?<source>.*?)(?: --at (?<at>\\S+)| --revision (?<revision>\\d+)(?:@(?<cluster>\\w+))?)?(?: --as-of (?<asOf>\\S+))?");
 
     public RequestedData {
-        boolean mayHaveMoments = source instanceof DataName.Latest || source instanceof DataName.Place;
+        boolean mayHaveMoments = switch (source) {
+            case DataName.Latest _, DataName.Place _ -> true;
+            case DataName.OfSnapshot _, DataName.OfNamedSnapshot _, DataName.OfInstance _, DataName.StandardInput _ ->
+                false;
+        };
         if (!mayHaveMoments && !until.isLatest()) {
             throw new IllegalArgumentException(source + " has no other moments");
         }

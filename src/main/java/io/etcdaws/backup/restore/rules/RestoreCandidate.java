@@ -130,17 +130,18 @@ public record RestoreCandidate(
      * only shows its member list.
      */
     public static Optional<DataDirectory.Identity> identityOn(Instance instance, Observation seen) {
-        PeerState etcd = seen.etcdOn(instance).orElse(PeerState.Silent.NOT_ASKED);
-        if (etcd instanceof PeerState.Serving serving) {
-            return Optional.of(new DataDirectory.Identity(serving.self(), serving.cluster()));
-        }
-        return etcd instanceof PeerState.HoldsData waiting
-                ? waiting.members().stream()
+        return switch (seen.etcdOn(instance).orElse(PeerState.Silent.NOT_ASKED)) {
+            case PeerState.Serving serving ->
+                Optional.of(new DataDirectory.Identity(serving.self(), serving.cluster()));
+            case PeerState.HoldsData waiting ->
+                waiting.members().stream()
                         .filter(it ->
                                 !it.peerUrls().isEmpty() && KnownMember.of(it).isOn(instance))
                         .findFirst()
-                        .map(it -> new DataDirectory.Identity(it.id(), waiting.cluster()))
-                : Optional.empty();
+                        .map(it -> new DataDirectory.Identity(it.id(), waiting.cluster()));
+            case PeerState.Forming _, PeerState.NotServing _, PeerState.Silent _, PeerState.Rejected _ ->
+                Optional.empty();
+        };
     }
 
     /** Returns the candidate for this node's database file, which is read if etcd is stopped or does not answer. */

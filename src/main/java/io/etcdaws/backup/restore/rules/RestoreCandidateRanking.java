@@ -138,9 +138,10 @@ public final class RestoreCandidateRanking {
 
     /** Returns the moment up to which recorded changes are read. If the requested data cannot be used, an earlier snapshot and its changes replace it. */
     public PointInTime continuedUntil() {
-        return intent instanceof RestoreIntent.Latest || intent instanceof RestoreIntent.AtMoment
-                ? intent.until()
-                : PointInTime.of(all.getFirst().version());
+        return switch (intent) {
+            case RestoreIntent.Latest _, RestoreIntent.AtMoment _ -> intent.until();
+            case RestoreIntent.Named _ -> PointInTime.of(all.getFirst().version());
+        };
     }
 
     /** Returns whether a restore of the latest data must read the changes up to their last file, because they may be newer than all data on the nodes. */
@@ -154,19 +155,27 @@ public final class RestoreCandidateRanking {
     }
 
     boolean takesChanges() {
-        return intent instanceof RestoreIntent.Latest
-                || (intent instanceof RestoreIntent.AtMoment && intent.until().exact());
+        return switch (intent) {
+            case RestoreIntent.Latest _ -> true;
+            case RestoreIntent.AtMoment(PointInTime until, var _) -> until.exact();
+            case RestoreIntent.Named _ -> false;
+        };
     }
 
     /** Returns whether the command may use this data. Other data is only recommended. */
     boolean takes(RestoreCandidate data) {
-        if (intent instanceof RestoreIntent.Named named) {
-            return data.name().equals(named.data().name()) && data.kind() != Kind.OUT_OF_REACH;
-        }
+        return switch (intent) {
+            case RestoreIntent.Named(RestoreCandidate named, var _) ->
+                data.name().equals(named.name()) && data.kind() != Kind.OUT_OF_REACH;
+            case RestoreIntent.Latest _, RestoreIntent.AtMoment _ -> takesUnnamed(data);
+        };
+    }
+
+    private boolean takesUnnamed(RestoreCandidate data) {
         return switch (data.kind()) {
             case SNAPSHOT, BEFORE_RESTORE, UNDESCRIBED -> true;
             case CHANGES -> takesChanges();
-            case DATABASE, RUNNING_MEMBER -> intent instanceof RestoreIntent.Latest && !inventory.isSuspect(data);
+            case DATABASE, RUNNING_MEMBER -> intent.wantsLatest() && !inventory.isSuspect(data);
             case SUSPECT, OUT_OF_REACH, GIVEN -> false;
         };
     }
@@ -201,10 +210,13 @@ public final class RestoreCandidateRanking {
                 .filter(it -> fitting.stream().limit(1).allMatch(it.version()::isOf))
                 .sorted(newestFirst.thenComparingInt(this::preference))
                 .toList();
-        if (!(intent instanceof RestoreIntent.Named named)) {
-            return sorted;
-        }
-        RestoreCandidate first = inventory.placed(named.data());
+        return switch (intent) {
+            case RestoreIntent.Latest _, RestoreIntent.AtMoment _ -> sorted;
+            case RestoreIntent.Named(RestoreCandidate named, var _) -> withStandIns(inventory.placed(named), sorted);
+        };
+    }
+
+    private List<RestoreCandidate> withStandIns(RestoreCandidate first, List<RestoreCandidate> sorted) {
         Stream<RestoreCandidate> standIns =
                 sorted.stream().filter(it -> !it.equals(first) && it.isOfSameCluster(first) && !isNewer(it, first));
         return Stream.concat(Stream.of(first), standIns).toList();
@@ -213,7 +225,7 @@ public final class RestoreCandidateRanking {
     private boolean counts(RestoreCandidate data) {
         return switch (data.kind()) {
             case SNAPSHOT, SUSPECT, CHANGES, UNDESCRIBED -> true;
-            case BEFORE_RESTORE -> intent instanceof RestoreIntent.Latest ? hasSurvived(data) : takesChanges();
+            case BEFORE_RESTORE -> intent.wantsLatest() ? hasSurvived(data) : takesChanges();
             // The data of a cluster that serves has changed by the time that advice is run.
             case DATABASE, RUNNING_MEMBER, OUT_OF_REACH -> !intent.consent().goesBack();
             case GIVEN -> false;

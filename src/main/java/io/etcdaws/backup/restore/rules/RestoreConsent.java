@@ -50,7 +50,7 @@ public record RestoreConsent(RestoreRequest request, boolean asks, boolean goesB
 
     /** Returns whether the command is an export, which changes neither the group nor its data. */
     boolean isExport() {
-        return request.exportTo().isPresent();
+        return request.isExport();
     }
 
     /** Returns whether the command gives up writes that no plan has shown, including those that the old cluster acknowledges during the restore. */
@@ -83,7 +83,7 @@ public record RestoreConsent(RestoreRequest request, boolean asks, boolean goesB
                 .then(Fix.of(ProblemText.of(Rerun.after("correct that, and ")))
                         .then(
                                 "or finish the restore " + otherwise,
-                                again().acceptingLoss(true).commandLine())));
+                                again().with(RestoreOption.ACCEPT_LOSS).commandLine())));
     }
 
     /** Returns whether the command asks for other data than the group's latest. */
@@ -96,7 +96,7 @@ public record RestoreConsent(RestoreRequest request, boolean asks, boolean goesB
      * for other data replaces a cluster that serves by then.
      */
     public RestoreRequest again() {
-        return request.replacing(request.replace() && wantOlderData());
+        return request.with(RestoreOption.REPLACE, request.replace() && wantOlderData());
     }
 
     /**

@@ -10,6 +10,22 @@ public sealed interface RestoreIntent {
         return PointInTime.LATEST;
     }
 
+    /** Returns whether the command must find the newest data. Any other intent gives up later writes on purpose. */
+    default boolean wantsLatest() {
+        return switch (this) {
+            case Latest _ -> true;
+            case AtMoment _, Named _ -> false;
+        };
+    }
+
+    /** Returns whether the operator has named the data, so that no other data can be meant. */
+    default boolean namesData() {
+        return switch (this) {
+            case Named _ -> true;
+            case Latest _, AtMoment _ -> false;
+        };
+    }
+
     /** Asks for the newest data on the nodes or in the backup. */
     record Latest(RestoreConsent consent) implements RestoreIntent {}
 

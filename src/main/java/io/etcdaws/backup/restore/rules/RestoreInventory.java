@@ -55,10 +55,24 @@ public final class RestoreInventory {
     }
 
     private InventoryEntry placedEntry(InventoryEntry entry) {
-        if (entry instanceof InventoryEntry.LogTail tail) {
-            return new InventoryEntry.LogTail(placed(tail.database()), tail.mostRevisions());
-        }
-        return entry instanceof RestoreCandidate data ? placed(data) : entry;
+        return switch (entry) {
+            case RestoreCandidate data -> placed(data);
+            case InventoryEntry.LogTail(RestoreCandidate database, long mostRevisions) ->
+                new InventoryEntry.LogTail(placed(database), mostRevisions);
+            case InventoryEntry.LostFilesCheck _,
+                    InventoryEntry.Continuation _,
+                    InventoryEntry.Flaw _,
+                    InventoryEntry.Distrust _,
+                    InventoryEntry.Hidden _,
+                    InventoryEntry.Unexamined _,
+                    InventoryEntry.StoreFault _,
+                    InventoryEntry.Skipped _,
+                    InventoryEntry.OtherLocation _,
+                    InventoryEntry.Recorded _,
+                    InventoryEntry.Reached _,
+                    InventoryEntry.Outsider _,
+                    InventoryEntry.Terminated _ -> entry;
+        };
     }
 
     /** A node only knows the cluster of its data. That data belongs to the history in which it was last written. */
@@ -111,15 +125,32 @@ public final class RestoreInventory {
 
     /** Returns this inventory without what the fetching of data has shown, because that depends on the moment that was asked for. */
     public RestoreInventory withoutFetches() {
-        Predicate<InventoryEntry> isOfFetch = entry -> entry instanceof InventoryEntry.Continuation
-                || (entry instanceof InventoryEntry.Flaw flaw
-                        && (flaw.kind() == InventoryEntry.Flaw.Kind.DAMAGED
-                                || flaw.kind() == InventoryEntry.Flaw.Kind.FAILED));
         return new RestoreInventory(
                 location,
                 group,
                 histories,
-                findings.stream().filter(isOfFetch.negate()).toList());
+                findings.stream().filter(it -> !isOfFetch(it)).toList());
+    }
+
+    private static boolean isOfFetch(InventoryEntry entry) {
+        return switch (entry) {
+            case InventoryEntry.Continuation _ -> true;
+            case InventoryEntry.Flaw(var _, InventoryEntry.Flaw.Kind kind, var _) ->
+                kind == InventoryEntry.Flaw.Kind.DAMAGED || kind == InventoryEntry.Flaw.Kind.FAILED;
+            case RestoreCandidate _,
+                    InventoryEntry.LostFilesCheck _,
+                    InventoryEntry.Distrust _,
+                    InventoryEntry.Hidden _,
+                    InventoryEntry.Unexamined _,
+                    InventoryEntry.StoreFault _,
+                    InventoryEntry.Skipped _,
+                    InventoryEntry.LogTail _,
+                    InventoryEntry.OtherLocation _,
+                    InventoryEntry.Recorded _,
+                    InventoryEntry.Reached _,
+                    InventoryEntry.Outsider _,
+                    InventoryEntry.Terminated _ -> false;
+        };
     }
 
     public boolean hasFlaw(RestoreCandidate data) {

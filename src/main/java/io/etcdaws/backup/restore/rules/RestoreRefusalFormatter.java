@@ -51,7 +51,8 @@ record RestoreRefusalFormatter(RestoreSelection selection, RestoreCandidateRanki
             return Optional.empty();
         }
         Fix remedies = remediesOf(objections);
-        RestoreRefusal.Alternative anyway = new RestoreRefusal.Alternative(data, again().acceptingLoss(true));
+        RestoreRefusal.Alternative anyway =
+                new RestoreRefusal.Alternative(data, again().with(RestoreOption.ACCEPT_LOSS));
         return Optional.of(new RestoreRefusal(
                 RestoreRefusal.Cause.LOSS,
                 new Problem(
@@ -87,7 +88,8 @@ record RestoreRefusalFormatter(RestoreSelection selection, RestoreCandidateRanki
         Optional<RestoreRefusal.Alternative> alternative = Optional.empty();
         Fix advice = Fix.NONE;
         if (best.filter(this::isBestThatCanBeRead).isPresent()) {
-            alternative = Optional.of(new RestoreRefusal.Alternative(best.get(), again().acceptingLoss(true)));
+            alternative =
+                    Optional.of(new RestoreRefusal.Alternative(best.get(), again().with(RestoreOption.ACCEPT_LOSS)));
             advice = alternative
                     .get()
                     .advise(prefix + again().verb()
@@ -115,12 +117,12 @@ record RestoreRefusalFormatter(RestoreSelection selection, RestoreCandidateRanki
      * is not advised.
      */
     private boolean isBestThatCanBeRead(RestoreCandidate data) {
-        if (!(ranking.intent() instanceof RestoreIntent.Latest)
+        if (!ranking.intent().wantsLatest()
                 || (again().isLatest() && again().replace())
                 || !(ranking.inventory().hasFault() || data.isOnNode())) {
             return false;
         }
-        RestoreConsent accepting = RestoreConsent.unattended(again().acceptingLoss(true));
+        RestoreConsent accepting = RestoreConsent.unattended(again().with(RestoreOption.ACCEPT_LOSS));
         return selection
                 .chosen()
                 .filter(it ->
@@ -133,7 +135,7 @@ record RestoreRefusalFormatter(RestoreSelection selection, RestoreCandidateRanki
      * that the operator has named.
      */
     private boolean mayBeOutdoneSoon(RestoreCandidate data) {
-        boolean isNamed = ranking.intent() instanceof RestoreIntent.Named && ranking.takes(data);
+        boolean isNamed = ranking.intent().namesData() && ranking.takes(data);
         return data.kind() != Kind.OUT_OF_REACH && !isNamed;
     }
 
@@ -151,7 +153,7 @@ record RestoreRefusalFormatter(RestoreSelection selection, RestoreCandidateRanki
                         Need.OTHER_DATA, data + " is suspect, because " + inventory.whySuspect(data)));
             } else if (reasons.isEmpty()
                     && data.kind() == Kind.OUT_OF_REACH
-                    && !(ranking.intent() instanceof RestoreIntent.AtMoment)) {
+                    && (ranking.intent().wantsLatest() || ranking.intent().namesData())) {
                 reasons.add(DataLoss.newer(Need.OTHER_DATA, "this node cannot fetch " + data));
             }
         }
@@ -214,7 +216,7 @@ record RestoreRefusalFormatter(RestoreSelection selection, RestoreCandidateRanki
     private String noDataInGroup() {
         RestoreInventory inventory = ranking.inventory();
         return "there is no data to restore: "
-                + (ranking.intent() instanceof RestoreIntent.Latest ? "no node has any, and " : "")
+                + (ranking.intent().wantsLatest() ? "no node has any, and " : "")
                 + inventory
                         .location()
                         .map(

@@ -101,9 +101,9 @@ public final class RestoreSelection {
      */
     public RestoreRequest requestFor(RestoreCandidate data) {
         RestoreRequest again = intent().consent().again(inventory().group());
-        if (data.kind() == Kind.OUT_OF_REACH && intent() instanceof RestoreIntent.Latest) {
+        if (data.kind() == Kind.OUT_OF_REACH && intent().wantsLatest()) {
             // Only that node can compare its own data with the rest.
-            return again.withData(DataName.LATEST, PointInTime.LATEST).replacing(false);
+            return again.withData(DataName.LATEST, PointInTime.LATEST).without(RestoreOption.REPLACE);
         }
         boolean byRevision = data.kind() == Kind.CHANGES || data.kind() == Kind.UNDESCRIBED;
         return byRevision
@@ -140,10 +140,11 @@ public final class RestoreSelection {
                 ? command.at(intent().consent().request().until())
                 : command;
         RestoreConsent without = RestoreConsent.unattended(exact);
-        RestoreConsent with = RestoreConsent.unattended(exact.acceptingLoss(true));
+        RestoreConsent with = RestoreConsent.unattended(exact.with(RestoreOption.ACCEPT_LOSS));
         boolean needsOption = new DataLossRules(new RestoreCandidateRanking(intentOf.apply(without), inventory()))
                 .of(data).stream().anyMatch(it -> !without.accept(it.need()) && with.accept(it.need()));
-        return exact.acceptingLoss(
+        return exact.with(
+                RestoreOption.ACCEPT_LOSS,
                 needsOption || (data.kind() == Kind.GIVEN && intent().consent().accept(Need.ACCEPTED_LOSS)));
     }
 
@@ -154,7 +155,7 @@ public final class RestoreSelection {
     public Optional<ClusterId> forgottenCluster(RestoreCandidate data) {
         return inventory()
                 .all(RestoreCandidate.class)
-                .filter(it -> it.kind() == Kind.SNAPSHOT && !(intent() instanceof RestoreIntent.Named))
+                .filter(it -> it.kind() == Kind.SNAPSHOT && !intent().namesData())
                 .map(RestoreCandidate::version)
                 .filter(it -> !it.cluster().equals(data.version().cluster())
                         && (!it.isKnownTo(inventory().tag())
@@ -221,7 +222,7 @@ public final class RestoreSelection {
                 || intent().consent().request().asOf().isPresent()) {
             return Optional.empty();
         }
-        return intent() instanceof RestoreIntent.Latest
+        return intent().wantsLatest()
                 ? Optional.of(RequestedRestoreSource.LATEST)
                 : data.version()
                         .cluster()
@@ -250,7 +251,7 @@ public final class RestoreSelection {
      * than the latest.
      */
     public Optional<RestoreCandidate> overtaking(RestoreCandidate data, Supplier<List<RestoreCandidate>> running) {
-        if (!(intent() instanceof RestoreIntent.Latest)) {
+        if (!intent().wantsLatest()) {
             return Optional.empty();
         }
         List<RestoreCandidate> members =

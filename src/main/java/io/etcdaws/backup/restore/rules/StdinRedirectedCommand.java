@@ -16,9 +16,9 @@ public record StdinRedirectedCommand(RestoreRequest request, String file) implem
     @Override
     public String line() {
         return request.withData(DataName.STANDARD_INPUT, PointInTime.LATEST)
-                        .acceptingLoss(request.acceptsLoss())
+                        .with(RestoreOption.ACCEPT_LOSS, request.acceptsLoss())
                         .commandLine()
                         .line()
-                + (request.exportTo().isEmpty() ? " --yes" : "") + " <" + ShellCommand.quote(file);
+                + (request.isExport() ? "" : " --yes") + " <" + ShellCommand.quote(file);
     }
 }

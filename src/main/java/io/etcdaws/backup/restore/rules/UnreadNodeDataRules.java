@@ -65,7 +65,7 @@ public record UnreadNodeDataRules(RestoreCandidateRanking ranking, Observation s
     }
 
     private boolean wantsLatest() {
-        return ranking.intent() instanceof RestoreIntent.Latest;
+        return ranking.intent().wantsLatest();
     }
 
     private Stream<DataLoss> outOfReach(RestoreCandidate data) {
@@ -151,7 +151,7 @@ public record UnreadNodeDataRules(RestoreCandidateRanking ranking, Observation s
     /** Returns the losses from members of the data's cluster that may have newer data, but were detached or are missing from an answer of AWS. */
     static Stream<DataLoss> outside(
             RestoreIntent intent, Stream<InventoryEntry.Outsider> members, DataStateVersion data) {
-        return members.filter(it -> intent instanceof RestoreIntent.Latest && data.isOf(it.cluster()))
+        return members.filter(it -> intent.wantsLatest() && data.isOf(it.cluster()))
                 .filter(it -> it.revision().orElse(Long.MAX_VALUE) > data.revision())
                 .map(it -> new DataLoss(
                         it.revision().isPresent() ? DataLoss.Finding.NEWER_DATA : DataLoss.Finding.UNREAD,
@@ -183,7 +183,7 @@ public record UnreadNodeDataRules(RestoreCandidateRanking ranking, Observation s
                         .map(it -> Fix.of(
                                 "to go back to the latest snapshot instead, which loses the writes after it, run",
                                 request.plainRestoreOf(DataName.parse(it.name()))
-                                        .replacing(true)
+                                        .with(RestoreOption.REPLACE)
                                         .commandLine()))
                         .orElse(Fix.NONE);
     }
@@ -287,7 +287,14 @@ public record UnreadNodeDataRules(RestoreCandidateRanking ranking, Observation s
                 .filter(instance -> instance.state().mayBeRunning())
                 .filter(instance -> observation
                         .etcdOn(instance)
-                        .filter(state -> state instanceof Silent || state instanceof Rejected)
+                        .filter(UnreadNodeDataRules::isUnclear)
                         .isPresent());
+    }
+
+    private static boolean isUnclear(PeerState etcd) {
+        return switch (etcd) {
+            case Silent _, Rejected _ -> true;
+            case PeerState.MemberWithData _, PeerState.Forming _, PeerState.NotServing _ -> false;
+        };
     }
 }

@@ -1,7 +1,7 @@
 package io.etcdaws.backup.rules.deletion;
 
-import io.etcdaws.backup.rules.namespace.NamespaceKeys;
 import io.etcdaws.backup.rules.undo.EtcdKey;
+import io.etcdaws.backup.rules.undo.NamespaceKeys;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,11 +1,11 @@
 package io.etcdaws.backup.rules.deletion;
 
 import io.etcdaws.backup.rules.namespace.KubernetesObject;
-import io.etcdaws.backup.rules.namespace.KubernetesObjectKey;
-import io.etcdaws.backup.rules.namespace.NamespaceKeys;
 import io.etcdaws.backup.rules.undo.EtcdKey;
 import io.etcdaws.backup.rules.undo.KeySelection;
 import io.etcdaws.backup.rules.undo.KeySet;
+import io.etcdaws.backup.rules.undo.KubernetesObjectKey;
+import io.etcdaws.backup.rules.undo.NamespaceKeys;
 import io.etcdaws.backup.rules.undo.UndoCommandLine;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -219,10 +219,13 @@ public final class DeletionEventGrouper {
                     begunEarlier.contains(deletion) ? namespace.undoCommand() : namespace.undoCommand(before),
                     true);
         }
-        if (listed instanceof NamespaceKeys namespace) {
-            return new Advice(deletion, namespace.undoCommand(before), false);
-        }
-        KeySelection selection = (KeySelection) listed;
+        return switch (listed) {
+            case NamespaceKeys namespace -> new Advice(deletion, namespace.undoCommand(before), false);
+            case KeySelection selection -> adviceWithin(selection, deletion, before);
+        };
+    }
+
+    private Advice adviceWithin(KeySelection selection, DeletionEvent deletion, long before) {
         Optional<KeySelection> exact = deletion.keys()
                 .flatMap(keys -> recent.changedSince(deletion.firstRevision())
                         .flatMap(changed -> new DeletedKeyPrefixes(selection, keys, changed).find()));

@@ -1,7 +1,7 @@
 package io.etcdaws.backup.rules.deletion;
 
-import io.etcdaws.backup.rules.namespace.KubernetesObjectKey;
-import io.etcdaws.backup.rules.namespace.NamespaceKeys;
+import io.etcdaws.backup.rules.undo.KubernetesObjectKey;
+import io.etcdaws.backup.rules.undo.NamespaceKeys;
 import io.etcdaws.model.advice.Fix;
 import java.util.ArrayList;
 import java.util.List;

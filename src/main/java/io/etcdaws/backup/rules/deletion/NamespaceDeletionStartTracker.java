@@ -1,7 +1,7 @@
 package io.etcdaws.backup.rules.deletion;
 
 import io.etcdaws.backup.rules.namespace.KubernetesObject;
-import io.etcdaws.backup.rules.namespace.KubernetesObjectKey;
+import io.etcdaws.backup.rules.undo.KubernetesObjectKey;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -89,15 +89,24 @@ public record BackupFacts<S>(
 
     /** Replaces the earlier fact of the same job. */
     public BackupFacts<S> with(Fact<S> fact) {
-        return new BackupFacts<>(
-                fact instanceof ScheduledSnapshots<S> it ? Optional.of(it) : scheduled,
-                fact instanceof ExtraSnapshots<S> it ? Optional.of(it) : extra,
-                fact instanceof Recording<S> it ? Optional.of(it) : recording,
-                fact instanceof Drill<S> it ? Optional.of(it) : drill,
-                fact instanceof Pruning<S> it ? Optional.of(it) : pruning,
-                fact instanceof SuspectMarks<S> it ? Optional.of(it) : marks,
-                fact instanceof Comparison<S> it ? Optional.of(it) : comparison,
-                fact instanceof SignsOfLife<S> it ? Optional.of(it) : signs);
+        return switch (fact) {
+            case ScheduledSnapshots<S> it ->
+                new BackupFacts<>(Optional.of(it), extra, recording, drill, pruning, marks, comparison, signs);
+            case ExtraSnapshots<S> it ->
+                new BackupFacts<>(scheduled, Optional.of(it), recording, drill, pruning, marks, comparison, signs);
+            case Recording<S> it ->
+                new BackupFacts<>(scheduled, extra, Optional.of(it), drill, pruning, marks, comparison, signs);
+            case Drill<S> it ->
+                new BackupFacts<>(scheduled, extra, recording, Optional.of(it), pruning, marks, comparison, signs);
+            case Pruning<S> it ->
+                new BackupFacts<>(scheduled, extra, recording, drill, Optional.of(it), marks, comparison, signs);
+            case SuspectMarks<S> it ->
+                new BackupFacts<>(scheduled, extra, recording, drill, pruning, Optional.of(it), comparison, signs);
+            case Comparison<S> it ->
+                new BackupFacts<>(scheduled, extra, recording, drill, pruning, marks, Optional.of(it), signs);
+            case SignsOfLife<S> it ->
+                new BackupFacts<>(scheduled, extra, recording, drill, pruning, marks, comparison, Optional.of(it));
+        };
     }
 
     // All jobs and the rounds use these rules.
@@ -118,8 +127,16 @@ public record BackupFacts<S>(
     // The job "snapshot" uses these rules.
 
     public static boolean wakesScheduledSnapshots(Fact<?> fact) {
-        return (fact instanceof Recording<?> step && step.lacksSnapshot())
-                || (fact instanceof Pruning<?> pruned && pruned.madeRoomAt().isPresent());
+        return switch (fact) {
+            case Recording<?> step -> step.lacksSnapshot();
+            case Pruning<?> pruned -> pruned.madeRoomAt().isPresent();
+            case ScheduledSnapshots<?> _,
+                    ExtraSnapshots<?> _,
+                    Drill<?> _,
+                    SuspectMarks<?> _,
+                    Comparison<?> _,
+                    SignsOfLife<?> _ -> false;
+        };
     }
 
     /** Drops the newest snapshot from a listing if it may have been marked as suspect since, or if the recorder has missed it. */
@@ -169,7 +186,11 @@ public record BackupFacts<S>(
     // The job "drill" uses these rules.
 
     public static boolean wakesDrill(Fact<?> fact) {
-        return fact instanceof ScheduledSnapshots<?> || fact instanceof ExtraSnapshots<?>;
+        return switch (fact) {
+            case ScheduledSnapshots<?> _, ExtraSnapshots<?> _ -> true;
+            case Recording<?> _, Drill<?> _, Pruning<?> _, SuspectMarks<?> _, Comparison<?> _, SignsOfLife<?> _ ->
+                false;
+        };
     }
 
     /**
@@ -224,9 +245,10 @@ public record BackupFacts<S>(
     // The job "mark-suspect" uses these rules.
 
     public static boolean wakesSuspectMarks(Fact<?> fact) {
-        return fact instanceof Comparison<?>
-                || fact instanceof ScheduledSnapshots<?>
-                || fact instanceof ExtraSnapshots<?>;
+        return switch (fact) {
+            case Comparison<?> _, ScheduledSnapshots<?> _, ExtraSnapshots<?> _ -> true;
+            case Recording<?> _, Drill<?> _, Pruning<?> _, SuspectMarks<?> _, SignsOfLife<?> _ -> false;
+        };
     }
 
     /** Marking waits for a snapshot that is being saved, because that snapshot needs a mark, too. */

@@ -1,5 +1,6 @@
 package io.etcdaws.backup.rules.namespace;
 
+import io.etcdaws.backup.rules.undo.KubernetesObjectKey;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

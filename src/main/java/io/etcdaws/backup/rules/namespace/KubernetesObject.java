@@ -1,5 +1,6 @@
 package io.etcdaws.backup.rules.namespace;
 
+import io.etcdaws.backup.rules.undo.KubernetesObjectKey;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;

@@ -1,6 +1,8 @@
 package io.etcdaws.backup.rules.namespace;
 
 import io.etcdaws.backup.rules.undo.EtcdKey;
+import io.etcdaws.backup.rules.undo.KubernetesObjectKey;
+import io.etcdaws.backup.rules.undo.NamespaceKeys;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;

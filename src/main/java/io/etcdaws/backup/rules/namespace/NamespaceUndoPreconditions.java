@@ -1,5 +1,6 @@
 package io.etcdaws.backup.rules.namespace;
 
+import io.etcdaws.backup.rules.undo.NamespaceKeys;
 import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.ManualPage;

@@ -1,6 +1,7 @@
 package io.etcdaws.backup.rules.namespace;
 
 import io.etcdaws.backup.rules.undo.EtcdKey;
+import io.etcdaws.backup.rules.undo.KubernetesObjectKey;
 import io.etcdaws.backup.rules.undo.UndoCommandLine;
 import io.etcdaws.model.advice.Fix;
 import java.util.ArrayList;

@@ -14,7 +14,11 @@ import java.util.Optional;
 public record UndoCommandLine(KeySet keys, Optional<Long> revision, boolean deletesNew, boolean dryRun)
         implements ShellCommand {
     public UndoCommandLine {
-        if (keys instanceof KeySelection ? revision.isEmpty() : deletesNew) {
+        boolean isValid = switch (keys) {
+            case KeySelection _ -> revision.isPresent();
+            case NamespaceKeys _ -> !deletesNew;
+        };
+        if (!isValid) {
             throw new IllegalArgumentException("keys require a revision, and the undo of a namespace deletes nothing");
         }
     }

@@ -1,6 +1,6 @@
 package io.etcdaws.backup.rules.usage;
 
-import io.etcdaws.backup.rules.namespace.KubernetesObjectKey;
+import io.etcdaws.backup.rules.undo.KubernetesObjectKey;
 import io.etcdaws.model.etcd.DatabaseStatus;
 import java.util.Comparator;
 import java.util.Optional;

@@ -77,12 +77,12 @@ class LostBackupFilesTest {
         Optional<DataStateVersion> lost =
                 Optional.of(new DataStateVersion(Optional.of(Samples.CLUSTER), 9, Samples.T0));
         LostBackupFiles loss = new LostBackupFiles("etcd", state(0, 9), state(0, 9), Optional.empty(), lost, lost);
-        RestoreRequest call = RestoreRequest.of(source).replacing(true);
+        RestoreRequest call = RestoreRequest.of(source).with(RestoreOption.REPLACE);
 
         Problem refusal = loss.addedTo(Problem.of("no data"), Optional.empty(), call, call.isLatest());
 
         assertEquals(
-                List.of(call.replacing(repeats)
+                List.of(call.with(RestoreOption.REPLACE, repeats)
                         .readingAsOf(Optional.of(Samples.T0))
                         .commandLine()),
                 refusal.fix().commands());

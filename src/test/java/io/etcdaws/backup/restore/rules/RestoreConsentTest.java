@@ -19,7 +19,7 @@ class RestoreConsentTest {
     void goingBackGivesUpUnreadWritesButNoUnreadUsers(
             String source, boolean acceptsLoss, boolean refusesWrites, boolean refusesUsers) {
         RestoreConsent consent =
-                RestoreConsent.unattended(RestoreRequest.of(source).acceptingLoss(acceptsLoss));
+                RestoreConsent.unattended(RestoreRequest.of(source).with(RestoreOption.ACCEPT_LOSS, acceptsLoss));
 
         assertEquals(refusesWrites, consent.refuseUnreadWrites("cannot read").isPresent());
         assertEquals(refusesUsers, consent.refuseUnreadUsers("cannot read").isPresent());
@@ -28,7 +28,7 @@ class RestoreConsentTest {
     @ParameterizedTest
     @CsvSource({"latest", "/backup/old.db"})
     void theAdvisedRestoreIsNotRefusedAgain(String source) {
-        Problem refusal = RestoreConsent.unattended(RestoreRequest.of(source).replacing(true))
+        Problem refusal = RestoreConsent.unattended(RestoreRequest.of(source).with(RestoreOption.REPLACE))
                 .refuseUnreadUsers("cannot read")
                 .orElseThrow();
         RestoreRequest advised = Advised.allIn(refusal).get(0).request();

@@ -75,8 +75,8 @@ class RestoreSelectionTest {
         RestoreRequest call = RestoreRequest.of(
                         named.map(RestoreCandidate::name).orElse("latest"))
                 .at(until)
-                .replacing(replace)
-                .acceptingLoss(acceptsLoss);
+                .with(RestoreOption.REPLACE, replace)
+                .with(RestoreOption.ACCEPT_LOSS, acceptsLoss);
         RestoreInventory inventory = new RestoreInventory(
                         Optional.of("s3://bucket/etcd/"), Optional.of(seen()), List.copyOf(candidates))
                 .with(findings);

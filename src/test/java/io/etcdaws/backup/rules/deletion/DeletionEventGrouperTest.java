@@ -6,10 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.backup.rules.namespace.KubernetesObject;
 import io.etcdaws.backup.rules.namespace.KubernetesObject.Life;
-import io.etcdaws.backup.rules.namespace.KubernetesObjectKey;
 import io.etcdaws.backup.rules.undo.EtcdKey;
 import io.etcdaws.backup.rules.undo.KeyPrefix;
 import io.etcdaws.backup.rules.undo.KeySelection;
+import io.etcdaws.backup.rules.undo.KubernetesObjectKey;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;

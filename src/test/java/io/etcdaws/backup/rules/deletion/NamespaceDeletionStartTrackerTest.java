@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.backup.rules.namespace.KubernetesObject;
 import io.etcdaws.backup.rules.namespace.KubernetesObject.Life;
-import io.etcdaws.backup.rules.namespace.KubernetesObjectKey;
-import io.etcdaws.backup.rules.namespace.NamespaceKeys;
+import io.etcdaws.backup.rules.undo.KubernetesObjectKey;
+import io.etcdaws.backup.rules.undo.NamespaceKeys;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;

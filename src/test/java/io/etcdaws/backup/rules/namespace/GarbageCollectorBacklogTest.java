@@ -2,6 +2,7 @@ package io.etcdaws.backup.rules.namespace;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.etcdaws.backup.rules.undo.KubernetesObjectKey;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -3,6 +3,7 @@ package io.etcdaws.backup.rules.namespace;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.etcdaws.backup.rules.undo.EtcdKey;
+import io.etcdaws.backup.rules.undo.NamespaceKeys;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 

@@ -3,8 +3,8 @@ package io.etcdaws.backup.restore.rules.stages;
 import io.etcdaws.backup.restore.rules.DataName;
 import io.etcdaws.backup.restore.rules.PointInTime;
 import io.etcdaws.backup.restore.rules.RequestedData;
-import io.etcdaws.backup.restore.rules.RestoreCommandLine;
 import io.etcdaws.backup.restore.rules.RestoreConsent;
+import io.etcdaws.backup.restore.rules.RestoreOption;
 import io.etcdaws.backup.restore.rules.RestoreRequest;
 import io.etcdaws.backup.rules.DataStateVersion;
 import io.etcdaws.membership.rules.advice.RestoredClusterQuorumLoss;
@@ -39,7 +39,7 @@ public record RestoreStateMachine(RestoreRequest request, RestoreRequestIdentity
     private static final RestoreStep.Wait FOR_TAG = new RestoreStep.Wait("AWS to show this restore in the group's tag");
 
     /** Returns the first step of a command. {@code waited} is how long the command has already waited for the group's tag. */
-    public RestoreStep first(RestoreDiskState disk, Observation observed, Duration waited) {
+    public RestoreStep.First first(RestoreDiskState disk, Observation observed, Duration waited) {
         Observation seen = RestoredClusterQuorumLoss.withCompletedTag(observed);
         return cancellation(disk, seen)
                 .or(() -> repetitionAfterLoss(disk, observed))
@@ -48,7 +48,7 @@ public record RestoreStateMachine(RestoreRequest request, RestoreRequestIdentity
     }
 
     /** Returns the step that finishes an interrupted cancellation, or empty if there is none. Once the group has moved on, the old data stays aside. */
-    private Optional<RestoreStep> cancellation(RestoreDiskState disk, Observation seen) {
+    private Optional<RestoreStep.First> cancellation(RestoreDiskState disk, Observation seen) {
         RestoreRecord record = disk.record().orElse(null);
         if (record == null || !(record.stage() instanceof RestoreRecord.Cancelling stage)) {
             return Optional.empty();
@@ -70,7 +70,7 @@ public record RestoreStateMachine(RestoreRequest request, RestoreRequestIdentity
      * Refuses a repeated restore whose cluster has lost its quorum, because that restore cannot finish. Only a plain {@code latest} is allowed,
      * because it keeps that cluster's writes.
      */
-    private Optional<RestoreStep> repetitionAfterLoss(RestoreDiskState disk, Observation seen) {
+    private Optional<RestoreStep.First> repetitionAfterLoss(RestoreDiskState disk, Observation seen) {
         if (identity.exact().equals(RequestedData.LATEST) && !request.replace()) {
             return Optional.empty();
         }
@@ -98,7 +98,7 @@ public record RestoreStateMachine(RestoreRequest request, RestoreRequestIdentity
      * Returns the step that resumes an interrupted restore or refuses the command, or empty if there is nothing to resume or the command replaces
      * that restore.
      */
-    private Optional<RestoreStep> resumption(RestoreDiskState disk, Observation seen) {
+    private Optional<RestoreStep.First> resumption(RestoreDiskState disk, Observation seen) {
         Optional<ClusterId> placed = disk.present().filter(id -> isPlaced(id, disk, seen));
         return placed.or(() -> disk.prepared().filter(id -> RestoringNodeRules.isUnderWayHere(id, seen)))
                 .map(id -> new RestoreStep.Resume(
@@ -109,17 +109,14 @@ public record RestoreStateMachine(RestoreRequest request, RestoreRequestIdentity
                         || !seen.dataDirectory().holdsData())
                 .flatMap(it -> knownRequest(it.record(), seen)
                         .map(earlier -> byRecord(it, earlier, seen))
-                        .orElseGet(() -> byTag(it, seen)))
-                .flatMap(step -> step instanceof RestoreStep.Resume resume
-                        ? withRequestedOptions(resume, seen)
-                        : Optional.of(step));
+                        .orElseGet(() -> byTag(it, seen)));
     }
 
     /**
      * Resumes a restore only if it has treated the leases and the users as this command asks. Otherwise the data is prepared again. Data that is in
      * place may have taken writes, so the command is refused in that case.
      */
-    private Optional<RestoreStep> withRequestedOptions(RestoreStep.Resume resume, Observation seen) {
+    private Optional<RestoreStep.First> withRequestedOptions(RestoreStep.Resume resume, Observation seen) {
         Optional<RestoreRequestIdentity> earlier = resume.record().request();
         boolean revoked = earlier.map(RestoreRequestIdentity::revokesLeases)
                 .or(() -> RestoreClaim.in(seen).wanted().map(RequestedRestoreSource::revokesLeases))
@@ -135,15 +132,17 @@ public record RestoreStateMachine(RestoreRequest request, RestoreRequestIdentity
                 .map(it -> request.with(it.exact()))
                 .orElse(request);
         String option = revoked == request.revokesLeases()
-                ? (oldUsers ? "with " : "without ") + RestoreCommandLine.OLD_USERS
-                : (revoked ? "with " : "without ") + RestoreCommandLine.REVOKE_LEASES;
+                ? (oldUsers ? "with " : "without ") + RestoreOption.OLD_USERS
+                : (revoked ? "with " : "without ") + RestoreOption.REVOKE_LEASES;
         return Optional.of(new RestoreStep.Refuse(new Problem(
                 ProblemText.of("a restore " + option
                                 + " was interrupted on this node, and its data is already in place")
                         .plus(Unchanged.SENTENCE),
                 Fix.of(
                         "finish that restore",
-                        same.revokingLeases(revoked).withOldUsers(oldUsers).commandLine()))));
+                        same.with(RestoreOption.REVOKE_LEASES, revoked)
+                                .with(RestoreOption.OLD_USERS, oldUsers)
+                                .commandLine()))));
     }
 
     /**
@@ -195,11 +194,11 @@ public record RestoreStateMachine(RestoreRequest request, RestoreRequestIdentity
     }
 
     /** Resumes the interrupted restore if the command asks for the same data. A command for other data is refused, unless it has {@code --replace}. */
-    private Optional<RestoreStep> byRecord(
+    private Optional<RestoreStep.First> byRecord(
             RestoreStep.Resume resume, RestoreRequestIdentity earlier, Observation seen) {
         boolean same = identity.repeats(earlier);
         if ((same && !identity.hasNewerFileThan(earlier)) || (!request.replace() && namesTaggedData(seen))) {
-            return Optional.of(resume);
+            return withRequestedOptions(resume, seen);
         }
         if (request.replace()) {
             return Optional.empty();
@@ -222,9 +221,9 @@ public record RestoreStateMachine(RestoreRequest request, RestoreRequestIdentity
                         .plus(new AddOption(", or add" + instead))));
     }
 
-    private Optional<RestoreStep> byTag(RestoreStep.Resume resume, Observation seen) {
+    private Optional<RestoreStep.First> byTag(RestoreStep.Resume resume, Observation seen) {
         if (namesTaggedData(seen)) {
-            return Optional.of(resume);
+            return withRequestedOptions(resume, seen);
         }
         return request.replace() || RestoreClaim.in(seen).wanted().isEmpty()
                 ? Optional.empty()
@@ -245,8 +244,8 @@ public record RestoreStateMachine(RestoreRequest request, RestoreRequestIdentity
                                 .at(wanted.revision()
                                         .map(it -> PointInTime.atRevision(it.number(), it.cluster()))
                                         .orElse(PointInTime.LATEST))
-                                .replacing(restore.replace())
-                                .revokingLeases(wanted.revokesLeases())));
+                                .with(RestoreOption.REPLACE, restore.replace())
+                                .with(RestoreOption.REVOKE_LEASES, wanted.revokesLeases())));
     }
 
     private static Optional<ClusterTag.PendingRestore> restoreHere(Observation seen) {
@@ -263,23 +262,22 @@ public record RestoreStateMachine(RestoreRequest request, RestoreRequestIdentity
                 && waited.compareTo(RepeatedGroupAnswers.TIME_TO_SEE_TAG) <= 0;
     }
 
-    private RestoreStep beginning(RestoreDiskState disk, Observation seen) {
+    private RestoreStep.First beginning(RestoreDiskState disk, Observation seen) {
         // A cluster with quorum has its newest data already. But once the tag names a restore, only a restore lets the
         // group go on.
         boolean isNeedless = request.wantsNewest()
                 && ClusterFinder.findApartFromAlarm(seen).serves()
                 && seen.tag().flatMap(ClusterTag::restore).isEmpty();
-        return obstacle(seen, request.replace() && !isNeedless)
-                .or(() -> otherMeaning(disk, seen))
-                .orElseGet(RestoreStep.Begin::new);
+        Optional<RestoreStep.Refuse> refusal = obstacle(seen, request.replace() && !isNeedless);
+        return refusal.isPresent() ? refusal.get() : otherMeaning(disk, seen).orElseGet(RestoreStep.Begin::new);
     }
 
-    private static Optional<RestoreStep> obstacle(Observation seen, boolean replaces) {
+    private static Optional<RestoreStep.Refuse> obstacle(Observation seen, boolean replaces) {
         return RestoringNodeRules.whyNotBegin(seen, replaces).map(it -> new RestoreStep.Refuse(it.problem()));
     }
 
     /** Refuses a command that may repeat an interrupted one, but means other data now, because a relative time moves. */
-    private Optional<RestoreStep> otherMeaning(RestoreDiskState disk, Observation seen) {
+    private Optional<RestoreStep.First> otherMeaning(RestoreDiskState disk, Observation seen) {
         RestoreRequestIdentity earlier =
                 disk.record().flatMap(it -> knownRequest(it, seen)).orElse(null);
         if (earlier == null) {
@@ -303,7 +301,7 @@ public record RestoreStateMachine(RestoreRequest request, RestoreRequestIdentity
                         request.with(earlier.exact()).commandLine()))));
     }
 
-    private static RestoreStep refuseWithoutRecord(Observation seen) {
+    private static RestoreStep.First refuseWithoutRecord(Observation seen) {
         return new RestoreStep.Refuse(new Problem(
                 ProblemText.of(
                                 "a restore was interrupted on this node, and its record is lost or damaged. This command may mean other data than that restore")
@@ -320,7 +318,7 @@ public record RestoreStateMachine(RestoreRequest request, RestoreRequestIdentity
      * Returns the next step after this node has tagged the group, and has set its {@code old} data aside. That data may have taken writes until its
      * etcd was stopped.
      */
-    public RestoreStep next(
+    public RestoreStep.Fencing next(
             RestoreRecord record,
             RestoreClaim claim,
             Optional<DataStateVersion> old,
@@ -358,7 +356,8 @@ public record RestoreStateMachine(RestoreRequest request, RestoreRequestIdentity
     }
 
     /** Returns the next step after another restore has taken the group's tag. An operator's restore has priority over an automatic one. */
-    private RestoreStep overtaken(String on, RestoreClaim claim, RepeatedGroupAnswers progress, Observation seen) {
+    private RestoreStep.Fencing overtaken(
+            String on, RestoreClaim claim, RepeatedGroupAnswers progress, Observation seen) {
         if (claim.recovery().isEmpty() && RestoreClaim.in(seen).recovery().isPresent()) {
             return new RestoreStep.ClaimAgain(
                     claim, new RestoreStep.Wait("the automatic recovery on " + on + " to give way"));
@@ -372,11 +371,12 @@ public record RestoreStateMachine(RestoreRequest request, RestoreRequestIdentity
                 : new RestoreStep.Wait("the group to choose between this restore and the one on " + on);
     }
 
-    private RestoreStep claimAgain(RestoreClaim claim, Observation seen) {
-        return obstacle(seen, request.replace()).orElseGet(() -> new RestoreStep.ClaimAgain(claim, FOR_TAG));
+    private RestoreStep.Fencing claimAgain(RestoreClaim claim, Observation seen) {
+        Optional<RestoreStep.Refuse> refusal = obstacle(seen, request.replace());
+        return refusal.isPresent() ? refusal.get() : new RestoreStep.ClaimAgain(claim, FOR_TAG);
     }
 
-    private RestoreStep cancelUnlessReplacing(RestoreRecord record, RestoreClaim claim, Observation seen) {
+    private RestoreStep.Fencing cancelUnlessReplacing(RestoreRecord record, RestoreClaim claim, Observation seen) {
         if (request.replace()) {
             return claimAgain(claim, seen);
         }
@@ -394,14 +394,14 @@ public record RestoreStateMachine(RestoreRequest request, RestoreRequestIdentity
         return cancel(record, serving.or(() -> oldCluster(record, claim)), why);
     }
 
-    private RestoreStep cancelForNewerData(InstanceId on, RestoreRecord record, RestoreClaim claim) {
+    private RestoreStep.Fencing cancelForNewerData(InstanceId on, RestoreRecord record, RestoreClaim claim) {
         return cancel(
                 record,
                 oldCluster(record, claim),
                 new Problem(
                         "this restore was cancelled, because " + on
                                 + " has newer data than the plan showed. Its cluster may have accepted writes since then. Only --replace with "
-                                + RestoreCommandLine.ACCEPT_LOSS + " gives up such data",
+                                + RestoreOption.ACCEPT_LOSS + " gives up such data",
                         Fix.on(
                                 on,
                                 "restore that data, unless its cluster serves again",
@@ -412,16 +412,17 @@ public record RestoreStateMachine(RestoreRequest request, RestoreRequestIdentity
         return limits(record, claim).findFirst().map(ReplaceableRevisionLimit::cluster);
     }
 
-    private static RestoreStep cancel(RestoreRecord record, Optional<ClusterId> old, Problem why) {
+    private static RestoreStep.Fencing cancel(RestoreRecord record, Optional<ClusterId> old, Problem why) {
         return new RestoreStep.Cancel(record.at(new RestoreRecord.Cancelling(old)), why);
     }
 
     /** Returns the tag that withdraws a cancelled restore, or empty unless the group's tag still names that restore. */
     public static Optional<ClusterTag> withdrawal(RestoreRecord record, Observation seen) {
-        return record.stage() instanceof RestoreRecord.Cancelling stage
-                ? stage.old()
-                        .or(() -> RestoreClaim.in(seen).limit().map(ReplaceableRevisionLimit::cluster))
-                        .flatMap(old -> RestoringNodeRules.withdrawn(record.cluster(), old, seen))
-                : Optional.empty();
+        return switch (record.stage()) {
+            case RestoreRecord.Cancelling(Optional<ClusterId> known) ->
+                known.or(() -> RestoreClaim.in(seen).limit().map(ReplaceableRevisionLimit::cluster))
+                        .flatMap(old -> RestoringNodeRules.withdrawn(record.cluster(), old, seen));
+            case RestoreRecord.Claiming _, RestoreRecord.Placing _ -> Optional.empty();
+        };
     }
 }

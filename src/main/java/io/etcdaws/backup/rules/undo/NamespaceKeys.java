@@ -1,9 +1,5 @@
-package io.etcdaws.backup.rules.namespace;
+package io.etcdaws.backup.rules.undo;
 
-import io.etcdaws.backup.rules.undo.EtcdKey;
-import io.etcdaws.backup.rules.undo.KeySelection;
-import io.etcdaws.backup.rules.undo.KeySet;
-import io.etcdaws.backup.rules.undo.UndoCommandLine;
 import java.util.List;
 import java.util.Optional;
 

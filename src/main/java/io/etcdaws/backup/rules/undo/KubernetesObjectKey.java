@@ -1,7 +1,5 @@
-package io.etcdaws.backup.rules.namespace;
+package io.etcdaws.backup.rules.undo;
 
-import io.etcdaws.backup.rules.undo.EtcdKey;
-import io.etcdaws.backup.rules.undo.KeySelection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -58,7 +56,7 @@ public record KubernetesObjectKey(String folder, String namespace, String name) 
         return folder.equals(otherFolder);
     }
 
-    boolean describesProcess() {
+    public boolean describesProcess() {
         return is("pods") || is(ENDPOINT_SLICES);
     }
 
@@ -84,7 +82,7 @@ public record KubernetesObjectKey(String folder, String namespace, String name) 
     }
 
     /** The definition that a custom resource requires. */
-    Optional<KubernetesObjectKey> definition() {
+    public Optional<KubernetesObjectKey> definition() {
         return folder.contains(".")
                 ? Optional.of(new KubernetesObjectKey("apiextensions.k8s.io/customresourcedefinitions", "", kind()))
                 : Optional.empty();
