@@ -33,7 +33,7 @@ public enum Guard {
     MEMBER_OF_LIVE_INSTANCE_STAYS("membership.rules.change.DeadMemberRemovalRules", "timeToProve", Permits.AT_ONCE),
     QUORUM_AFTER_REMOVAL("membership.rules.change.DeadMemberRemovalRules", "guardQuorum", Permits.EMPTY),
     FOREIGN_MEMBER_STAYS("membership.rules.change.DeadMemberRemovalRules", "isForeign", Permits.FALSE),
-    COPIED_DATA_NEVER_STARTS("membership.rules.StartWithOwnDataRules", "refuseCopiedData", Permits.EMPTY),
+    COPIED_DATA_NEVER_STARTS("membership.rules.data.CopiedDataRules", "refuseCopiedData", Permits.EMPTY),
     VOTER_STAYS_UNTIL_REPLACED("membership.rules.LeaveClusterRules", "mayBeHeld", Permits.FALSE),
     VOTER_STAYS_BESIDE_FAILING_VOTER("membership.rules.LeaveClusterRules", "guardFailuresInTurn", Permits.EMPTY),
     UNSTABLE_LEARNER_WAITS("membership.rules.change.LearnerRules", "isRiskyAsVoter", Permits.FALSE),

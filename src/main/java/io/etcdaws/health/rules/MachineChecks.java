@@ -3,6 +3,7 @@ package io.etcdaws.health.rules;
 import io.etcdaws.health.rules.HealthChecks.Machine;
 import io.etcdaws.membership.rules.ConditionDetector;
 import io.etcdaws.membership.rules.StartWithOwnDataRules;
+import io.etcdaws.membership.rules.data.CopiedDataRules;
 import io.etcdaws.membership.rules.settings.HarmfulStartRules;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.Observation;
@@ -129,7 +130,7 @@ record MachineChecks(HealthCheckInput input, Observation seen, Machine machine, 
             found.add(
                     Kind.WRONG_DATA,
                     "it was copied from " + copied.get(),
-                    Fix.of(StartWithOwnDataRules.fixOfCopy("instance " + copied.get())));
+                    Fix.of(CopiedDataRules.fixOfCopy("instance " + copied.get())));
         } else if (data.content() == DataDirectory.Content.WITHOUT_LOG) {
             found.add(Kind.WRONG_DATA, text, Fix.of(StartWithOwnDataRules.FIX_WITHOUT_LOG));
         } else if (data.isEmpty() && seen.ownEtcd() instanceof Serving) {

@@ -7,6 +7,7 @@ import io.etcdaws.membership.round.ports.Actuators;
 import io.etcdaws.membership.round.ports.ReconcilerPorts;
 import io.etcdaws.membership.rules.GroupTagRules;
 import io.etcdaws.membership.rules.StartWithOwnDataRules;
+import io.etcdaws.membership.rules.data.CopiedDataRules;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Decision.AboutPeersFile;
 import io.etcdaws.membership.rules.decision.Decision.ChangeMembership;
@@ -359,7 +360,7 @@ final class DecisionExecutor extends AbstractBehavior<DecisionExecutor.Command> 
                     result,
                     ObservationText.duration(ports.settings().interval()));
         }
-        if (task.facts().seen().filter(StartWithOwnDataRules::isInUse).isPresent()) {
+        if (task.facts().seen().filter(CopiedDataRules::isInUse).isPresent()) {
             data.acceptLater(task.facts());
         }
         boolean nothingLeft =

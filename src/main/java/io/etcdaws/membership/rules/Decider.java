@@ -80,8 +80,8 @@ public final class Decider {
             // Without it, there would be no observation.
             case IDENTIFY_NODE -> Optional.empty();
             case FOLLOW_MEMBERS -> policy.role() == Role.PROXY ? Optional.of(followMembers()) : Optional.empty();
-            case RESTORE_SNAPSHOT -> RestoreFencingRules.decide(found, observation, policy);
-            case LEAVE_CLUSTER -> LeaveClusterRules.decideIfTerminating(found, observation, policy);
+            case RESTORE_SNAPSHOT -> RestoreFencingRules.decide(found, observation, policy, gate);
+            case LEAVE_CLUSTER -> LeaveClusterRules.decideIfTerminating(found, observation, policy, gate);
             case REFUSE_UNKNOWN_FORMAT -> gate.objectionOf(StartGate.Guard.KNOWN_FORMAT);
             case REFUSE_DATA_WITHOUT_LOG -> gate.objectionOf(StartGate.Guard.DATA_HAS_LOG);
             case REFUSE_COPIED_DATA -> gate.objectionOf(StartGate.Guard.NO_COPY);

@@ -2,6 +2,7 @@ package io.etcdaws.membership.rules;
 
 import io.etcdaws.membership.rules.change.DeadMemberRemovalRules;
 import io.etcdaws.membership.rules.change.QuorumRules;
+import io.etcdaws.membership.rules.data.CopiedDataRules;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Decision.ChangeMembership;
 import io.etcdaws.membership.rules.decision.Decision.CompleteLifecycle;
@@ -64,7 +65,8 @@ record LeaveClusterRules(TerminationNotice notice, Observation observation, Deci
             ExternalCommand.STOP_PERIODIC_MODE.here());
 
     /** Returns the decision of a terminating node, or empty for other nodes. */
-    static Optional<Decision> decideIfTerminating(FoundClusters found, Observation observation, DecisionPolicy policy) {
+    static Optional<Decision> decideIfTerminating(
+            FoundClusters found, Observation observation, DecisionPolicy policy, StartGate gate) {
         if (policy.periodic().isEmpty() && LastSnapshotState.endsEtcd(observation)) {
             String why = "the group's desired capacity is 0, so etcd stays stopped: its writes would be in no snapshot";
             return Optional.of(Wait.forOthers(
@@ -72,7 +74,7 @@ record LeaveClusterRules(TerminationNotice notice, Observation observation, Deci
         }
         return ifNoticed(observation, policy)
                 .filter(rules -> rules.notice.isCertain())
-                .map(rules -> rules.prepareTermination(found));
+                .map(rules -> rules.prepareTermination(found, gate));
     }
 
     /** Returns the decision of a node that EC2 may terminate soon, or empty if there is nothing to do. */
@@ -101,7 +103,7 @@ record LeaveClusterRules(TerminationNotice notice, Observation observation, Deci
                 .flatMap(periodic -> notice.map(it -> new LeaveClusterRules(it, observation, policy, periodic)));
     }
 
-    private Decision prepareTermination(FoundClusters found) {
+    private Decision prepareTermination(FoundClusters found, StartGate gate) {
         if (notice.kind() == Kind.WARM_POOL && !data().mayHoldData()) {
             Optional<Decision> launched = WarmPoolRules.completeLaunch(observation, policy);
             if (launched.isPresent()) {
@@ -109,19 +111,18 @@ record LeaveClusterRules(TerminationNotice notice, Observation observation, Deci
             }
         }
         Optional<Decision> stop =
-                SecondClusterRules.decide(observation, policy).filter(Decision.StopEtcd.class::isInstance);
+                gate.objectionOf(StartGate.Guard.NO_SECOND_CLUSTER).filter(Decision.StopEtcd.class::isInstance);
         if (stop.isPresent() && observation.group().desiredCapacity() > 0) {
             return stop.get();
         }
         if (observation.group().desiredCapacity() == 0) {
-            return tagBeforeWarmPool(found).orElseGet(() -> shutDown(found));
+            return tagBeforeWarmPool(found).orElseGet(() -> shutDown(found, gate));
         }
         if (found.withQuorum().isPresent()) {
             ClusterView view = found.withQuorum().get();
             // A node with a copy must not remove the member that serves with the original.
             Optional<Member> own = OwnMemberFinder.in(view, observation);
-            if (own.isPresent()
-                    && StartWithOwnDataRules.servesElsewhere(observation).isEmpty()) {
+            if (own.isPresent() && CopiedDataRules.servesElsewhere(observation).isEmpty()) {
                 return leave(own.get(), view);
             }
             if (!data().mayBeNeededBeside(view)) {
@@ -132,7 +133,7 @@ record LeaveClusterRules(TerminationNotice notice, Observation observation, Deci
         if (isNoMember(found) && !data().mayHoldData() && observation.ownEtcd() instanceof NotServing) {
             return allowTermination("this node has no data, and is not a member of a cluster");
         }
-        if (data().mustStartData()) {
+        if (data().mustStartData(gate)) {
             return StartWithOwnDataRules.decide(leaves() + ", but a quorum may need its data", observation, policy);
         }
         if (found.withQuorum().isPresent()) {
@@ -163,7 +164,7 @@ record LeaveClusterRules(TerminationNotice notice, Observation observation, Deci
     }
 
     /** Decides while the whole cluster is shut down. No member is removed, because removing them one by one would leave a single copy of the data. */
-    private Decision shutDown(FoundClusters found) {
+    private Decision shutDown(FoundClusters found, StartGate gate) {
         String why = "the group's desired capacity is 0, so the whole cluster is being shut down";
         LastSnapshotState snapshot = observation.process().lifecycle().lastSnapshot();
         Optional<Attempt> attempt = snapshot.attemptFor(Cause.SHUTDOWN, observation);
@@ -177,7 +178,7 @@ record LeaveClusterRules(TerminationNotice notice, Observation observation, Deci
         if (!data().needsLastSnapshot(found)) {
             return allowTermination(why + ", and no snapshot of this node is needed" + stay);
         }
-        if (!LastSnapshotState.canBeSaved(observation) && data().mustStartData()) {
+        if (!LastSnapshotState.canBeSaved(observation) && data().mustStartData(gate)) {
             return StartWithOwnDataRules.decide("its last snapshot is not saved yet", observation, policy);
         }
         boolean canBeSaved = LastSnapshotState.canBeSaved(observation) || snapshot.stopsEtcd();
@@ -399,7 +400,7 @@ record LeaveClusterRules(TerminationNotice notice, Observation observation, Deci
     }
 
     private LeavingNodeDataRules data() {
-        return new LeavingNodeDataRules(observation, policy);
+        return new LeavingNodeDataRules(observation);
     }
 
     private boolean mayBeHeld() {

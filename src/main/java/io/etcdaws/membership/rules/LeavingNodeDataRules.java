@@ -1,7 +1,6 @@
 package io.etcdaws.membership.rules;
 
 import io.etcdaws.model.ClusterView;
-import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.FoundClusters;
 import io.etcdaws.model.LastSnapshotState;
 import io.etcdaws.model.Observation;
@@ -10,7 +9,7 @@ import io.etcdaws.model.etcd.ClusterId;
 import java.util.Optional;
 
 /** Judges whether the data on a node that goes out of service may still be needed, for {@link LeaveClusterRules}. */
-record LeavingNodeDataRules(Observation observation, DecisionPolicy policy) {
+record LeavingNodeDataRules(Observation observation) {
     boolean mayHoldData() {
         return switch (observation.dataDirectory().content()) {
             case HOLDS_DATA -> !isCopy();
@@ -67,9 +66,7 @@ record LeavingNodeDataRules(Observation observation, DecisionPolicy policy) {
                 && observation.tag().filter(tag -> !tag.names(view.id())).isPresent();
     }
 
-    boolean mustStartData() {
-        return mayHoldData()
-                && !observation.isSettled()
-                && StartGate.of(observation, policy).acceptsData();
+    boolean mustStartData(StartGate gate) {
+        return mayHoldData() && !observation.isSettled() && gate.acceptsData();
     }
 }

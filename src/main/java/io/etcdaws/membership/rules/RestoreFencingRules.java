@@ -1,8 +1,8 @@
 package io.etcdaws.membership.rules;
 
 import io.etcdaws.membership.rules.advice.UnfinishedRestore;
+import io.etcdaws.membership.rules.data.CopiedDataRules;
 import io.etcdaws.membership.rules.data.SetAsideDataRules;
-import io.etcdaws.membership.rules.data.UnknownTagFormatRules;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Decision.Refuse;
 import io.etcdaws.membership.rules.decision.Decision.Wait;
@@ -10,6 +10,7 @@ import io.etcdaws.membership.rules.decision.Decision.WriteTag;
 import io.etcdaws.membership.rules.decision.DecisionReason;
 import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.membership.rules.lifecycle.TerminateHookHeartbeatRules;
+import io.etcdaws.membership.rules.start.StartFacts;
 import io.etcdaws.model.ClusterFinder;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.ClusterTag.PendingRestore;
@@ -38,7 +39,8 @@ import java.util.Optional;
 public final class RestoreFencingRules {
     private RestoreFencingRules() {}
 
-    static Optional<Decision> decide(FoundClusters found, Observation observation, DecisionPolicy policy) {
+    static Optional<Decision> decide(
+            FoundClusters found, Observation observation, DecisionPolicy policy, StartGate gate) {
         Optional<ClusterTag> tag = observation.tag();
         Optional<PendingRestore> restore = tag.flatMap(ClusterTag::restore);
         if (restore.isEmpty() || isRestored(tag.get(), found, observation)) {
@@ -61,9 +63,9 @@ public final class RestoreFencingRules {
                 "a snapshot is being restored on " + restore.get().on() + " as cluster " + cluster
                         + ", which replaces all data of this group",
                 observation);
-        return UnknownTagFormatRules.decide(found, observation)
-                .or(() -> StartWithOwnDataRules.refuseDataWithoutLog(observation.dataDirectory()))
-                .or(() -> StartWithOwnDataRules.refuseCopiedData(observation))
+        return gate.objectionOf(StartGate.Guard.KNOWN_FORMAT)
+                .or(() -> gate.objectionOf(StartGate.Guard.DATA_HAS_LOG))
+                .or(() -> CopiedDataRules.refuseCopiedData(StartFacts.of(observation)))
                 .or(() -> keepNewerData(tag.get(), observation, policy))
                 .or(() -> giveUpData(observation, policy, reason))
                 .or(() -> confirm(tag.get(), restore.get(), observation, reason));

@@ -25,6 +25,9 @@ import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.EtcdConfigFile;
 import io.etcdaws.model.etcd.EtcdConfigFile.Source;
 import io.etcdaws.model.etcd.Member;
+import io.etcdaws.model.read.ReadResult.Absent;
+import io.etcdaws.model.read.ReadResult.Known;
+import io.etcdaws.model.read.ReadResult.Unreadable;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -50,28 +53,44 @@ public record SecondClusterRules(Identity own, Observation observation) {
                     EtcdAwsCommand.replaceWithFile(COPY));
 
     static StartVerdict guard(StartFacts facts, DecisionPolicy policy) {
-        Identity own = facts.data().identity().orElse(null);
-        if (own == null || facts.seen().isPresent()) {
-            return StartVerdict.of(facts.seen().flatMap(seen -> decide(seen, policy)));
+        return facts.data()
+                .identity()
+                .map(own -> requireProof(own, facts))
+                .orElse(StartVerdict.allows())
+                .then(() -> facts.checkRound(seen -> decide(seen, policy)));
+    }
+
+    /** Asks for the peers if the disk or the tag gives a reason to doubt that this data is the group's. */
+    private static StartVerdict requireProof(Identity own, StartFacts facts) {
+        return switch (facts.tag().filter(ClusterTag::hasId)) {
+            case Known(var tag) ->
+                tag.names(own.cluster())
+                        ? doubtDefaultIds(facts, Need.PEERS_IF_POSSIBLE)
+                        : facts.require(Need.PEERS, "the group's tag names another cluster than that of this data");
+            case Absent() -> doubtUntagged(own, facts, Need.PEERS_IF_POSSIBLE);
+            // Only the tag shows that the data is not from a restore by hand. After a failed start, the round asks for
+            // it.
+            case Unreadable<?> _ ->
+                doubtUntagged(own, facts, facts.earlier().failed() ? Need.PEERS_IF_POSSIBLE : Need.TAG_PATIENTLY);
+        };
+    }
+
+    private static StartVerdict doubtUntagged(Identity own, StartFacts facts, Need ofSoleFounder) {
+        if (wasRefused(facts.files())) {
+            return facts.require(Need.PEERS, "an earlier run has refused this data");
         }
-        Optional<ClusterTag> tag = facts.tag().filter(ClusterTag::hasId);
-        if (tag.filter(it -> !it.names(own.cluster())).isPresent()) {
-            return Need.PEERS.unlessTried(facts, "the group's tag names another cluster than that of this data");
-        }
-        if (tag.isEmpty() && wasRefused(facts.files())) {
-            return Need.PEERS.unlessTried(facts, "an earlier run has refused this data");
-        }
-        if (BootstrapIdCalculator.areDefaults(facts.data())
-                && facts.group().filter(it -> sizeOf(it) > 1).isPresent()) {
-            return (tag.isPresent() ? Need.PEERS_IF_POSSIBLE : Need.PEERS)
-                    .unlessTried(facts, "the data has etcd's default ids, which another instance may have, too");
-        }
-        if (tag.isPresent() || !facts.earlier().listsOthers() || !BootstrapIdCalculator.isSoleFounder(own)) {
-            return StartVerdict.allows();
-        }
-        // Only the tag shows that the data is not from a restore by hand. After a failed start, the round asks for it.
-        Need need = facts.group().isPresent() || facts.earlier().failed() ? Need.PEERS_IF_POSSIBLE : Need.TAG_PATIENTLY;
-        return need.unlessTried(facts, "the data may belong to another cluster than the group's");
+        boolean mayBeStray = facts.earlier().listsOthers() && BootstrapIdCalculator.isSoleFounder(own);
+        return doubtDefaultIds(facts, Need.PEERS)
+                .then(() -> mayBeStray
+                        ? facts.require(ofSoleFounder, "the data may belong to another cluster than the group's")
+                        : StartVerdict.allows());
+    }
+
+    private static StartVerdict doubtDefaultIds(StartFacts facts, Need need) {
+        return BootstrapIdCalculator.areDefaults(facts.data())
+                        && facts.group().filter(it -> sizeOf(it) > 1).isPresent()
+                ? facts.require(need, "the data has etcd's default ids, which another instance may have, too")
+                : StartVerdict.allows();
     }
 
     /** Returns the cluster that a note must name after this decision, so that a later start does not depend on who answers. */
@@ -94,7 +113,7 @@ public record SecondClusterRules(Identity own, Observation observation) {
                 .isPresent();
     }
 
-    static Optional<Decision> decide(Observation observation, DecisionPolicy policy) {
+    private static Optional<Decision> decide(Observation observation, DecisionPolicy policy) {
         return of(observation, policy).flatMap(it -> it.find().map(found -> it.keepDown(found, policy)));
     }
 

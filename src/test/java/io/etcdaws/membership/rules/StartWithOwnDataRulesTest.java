@@ -5,6 +5,7 @@ import static io.etcdaws.membership.rules.Decisions.assertFile;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
+import io.etcdaws.membership.rules.data.CopiedDataRules;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.aws.TerminationNotice;
@@ -21,7 +22,7 @@ class StartWithOwnDataRulesTest {
                 .nodes("a voter " + here, "b leader")
                 .data("member " + member + " of c1")
                 .observation();
-        assertEquals(inUse, StartWithOwnDataRules.isInUse(seen));
+        assertEquals(inUse, CopiedDataRules.isInUse(seen));
     }
 
     @Test

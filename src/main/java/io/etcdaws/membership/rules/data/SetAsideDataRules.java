@@ -24,6 +24,9 @@ import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.read.ReadResult.Absent;
+import io.etcdaws.model.read.ReadResult.Known;
+import io.etcdaws.model.read.ReadResult.Unreadable;
 import java.util.Optional;
 
 /** Renames data that the cluster no longer needs (rule {@code set-aside-old-data} in docs/reference/rules.md). Only one-shot mode does this, directly before etcd starts, because a running etcd would lose its data. */
@@ -35,27 +38,40 @@ public record SetAsideDataRules(Identity own, Observation observation, DecisionP
             + " move etcd's member directory away on this node, and run this again";
 
     public static StartVerdict guard(StartFacts facts, DecisionPolicy policy) {
-        DataDirectory data = facts.data();
-        if (facts.seen().isPresent()) {
-            Observation seen = facts.seen().get();
-            return StartVerdict.of(data.identity()
-                    .map(own -> new SetAsideDataRules(own, seen, policy))
-                    .flatMap(old ->
-                            old.setAsideIfReplaced(seen.clusters()).or(() -> old.setAsideIfRemoved(seen.clusters()))));
+        return facts.require(Need.TAG, "the cluster of this data may have been replaced")
+                .then(() -> judgeTag(facts, policy))
+                .then(() -> facts.checkRound(seen -> decide(seen, policy)));
+    }
+
+    private static StartVerdict judgeTag(StartFacts facts, DecisionPolicy policy) {
+        return switch (facts.tag()) {
+            case Known(var tag) ->
+                mayReplace(tag, facts.data())
+                        ? facts.require(
+                                Need.PEERS, "by the group's tag, the cluster of this data may have been replaced")
+                        : StartVerdict.allows();
+            case Absent(), Unreadable<?> _ -> StartVerdict.of(refuseGivenUp(facts, policy));
+        };
+    }
+
+    /** Refuses to start data that the operator has given up, unless a whole round shows what has become of its cluster. */
+    private static Optional<Decision> refuseGivenUp(StartFacts facts, DecisionPolicy policy) {
+        if (!isGivenUp(facts.data(), policy) || facts.seen().isPresent()) {
+            return Optional.empty();
         }
-        if (!facts.hasAsked(StartFacts.Stage.TAG)) {
-            return Need.TAG.unlessTried(facts, "the cluster of this data may have been replaced");
-        }
-        if (isGivenUp(data, policy) && facts.tag().isEmpty()) {
-            String why = "--force-empty-cluster names the cluster of this node's data, and without the group's tag"
-                    + " it is unknown whether that cluster was replaced";
-            return new StartVerdict.Forbids(new Decision.Refuse(
-                    "to keep the data, run without --force-empty-cluster. " + TO_GIVE_UP,
-                    Rule.START_WITH_OWN_DATA.because(why, ObservationText.ownData(data))));
-        }
-        return facts.tag().filter(tag -> mayReplace(tag, data)).isPresent()
-                ? Need.PEERS.unlessTried(facts, "by the group's tag, the cluster of this data may have been replaced")
-                : StartVerdict.allows();
+        String why = "--force-empty-cluster names the cluster of this node's data, and without the group's tag"
+                + " it is unknown whether that cluster was replaced";
+        return Optional.of(new Decision.Refuse(
+                "to keep the data, run without --force-empty-cluster. " + TO_GIVE_UP,
+                Rule.START_WITH_OWN_DATA.because(why, ObservationText.ownData(facts.data()))));
+    }
+
+    private static Optional<Decision> decide(Observation seen, DecisionPolicy policy) {
+        return seen.dataDirectory()
+                .identity()
+                .map(own -> new SetAsideDataRules(own, seen, policy))
+                .flatMap(old ->
+                        old.setAsideIfReplaced(seen.clusters()).or(() -> old.setAsideIfRemoved(seen.clusters())));
     }
 
     public static boolean isGivenUp(DataDirectory data, DecisionPolicy policy) {

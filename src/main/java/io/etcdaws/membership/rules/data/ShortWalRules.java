@@ -7,7 +7,6 @@ import io.etcdaws.membership.rules.start.StartFacts;
 import io.etcdaws.membership.rules.start.StartVerdict;
 import io.etcdaws.membership.rules.start.StartVerdict.Need;
 import io.etcdaws.model.ClusterFinder;
-import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.StoppedEtcdExamination.Flaw;
@@ -15,6 +14,7 @@ import io.etcdaws.model.StoppedMemberData;
 import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.check.Finding;
+import java.util.Optional;
 
 /**
  * Delays the start of a member whose log ends before its database, or before the entry that is noted beside the peers file, or is on another volume than the noted one. It may have
@@ -28,22 +28,23 @@ public final class ShortWalRules {
     private ShortWalRules() {}
 
     public static StartVerdict guard(StartFacts facts) {
-        DataDirectory data = facts.data();
-        if (data.flaw().isEmpty() || !data.examination().shortLog()) {
-            return StartVerdict.allows();
-        }
-        if (facts.seen().isEmpty()) {
-            return Need.PEERS.unlessTried(facts, "the write-ahead log is short, so the other voters must have quorum");
-        }
-        Flaw flaw = data.flaw().get();
-        Observation observation = facts.seen().get();
-        return mayStart(flaw, observation)
+        Optional<Flaw> flaw =
+                facts.data().flaw().filter(_ -> facts.data().examination().shortLog());
+        return flaw.isEmpty()
                 ? StartVerdict.allows()
-                : new StartVerdict.Forbids(Decision.Wait.untilSafe(
-                        MissingQuorumAdvice.isAlone(observation) ? "a restore" : "the other members to have a quorum",
-                        fix(observation),
-                        Rule.START_WITH_OWN_DATA.because(
-                                describeWait(flaw, observation), ObservationText.ownData(data))));
+                : facts.require(Need.PEERS, "the write-ahead log is short, so the other voters must have quorum")
+                        .then(() -> facts.checkRound(seen -> waitForQuorum(flaw.get(), seen)));
+    }
+
+    private static Optional<Decision> waitForQuorum(Flaw flaw, Observation observation) {
+        if (mayStart(flaw, observation)) {
+            return Optional.empty();
+        }
+        return Optional.of(Decision.Wait.untilSafe(
+                MissingQuorumAdvice.isAlone(observation) ? "a restore" : "the other members to have a quorum",
+                fix(observation),
+                Rule.START_WITH_OWN_DATA.because(
+                        describeWait(flaw, observation), ObservationText.ownData(observation.dataDirectory()))));
     }
 
     /** The only member may move to another volume: no other member has a later write that its vote could take back. */

@@ -1,6 +1,5 @@
 package io.etcdaws.membership.rules.data;
 
-import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Decision.Refuse;
 import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.membership.rules.start.StartFacts;
@@ -9,7 +8,6 @@ import io.etcdaws.membership.rules.start.StartVerdict.Need;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.DataOwnerNote;
-import io.etcdaws.model.FoundClusters;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.OwnMemberFinder;
@@ -33,20 +31,15 @@ public final class UnknownTagFormatRules {
     private UnknownTagFormatRules() {}
 
     public static StartVerdict guard(StartFacts facts) {
-        if (facts.seen().isPresent()) {
-            return StartVerdict.of(
-                    decide(facts.seen().get().clusters(), facts.seen().get()));
-        }
-        Optional<Refuse> ofNote = ofNote(facts.data());
-        return ofNote.isEmpty() && ofTag(facts.tag()).isPresent()
-                ? Need.PEERS.unlessTried(facts, "the group's tag cannot be read")
-                : StartVerdict.of(ofNote);
+        return StartVerdict.of(ofNote(facts.data())).then(() -> guardTag(facts));
     }
 
-    public static Optional<Decision> decide(FoundClusters found, Observation observation) {
-        return ofNote(observation.dataDirectory())
-                .or(() -> restartsAsMember(found, observation) ? Optional.empty() : ofTag(observation.tag()))
-                .map(Decision.class::cast);
+    private static StartVerdict guardTag(StartFacts facts) {
+        Optional<Refuse> refusal = ofTag(facts.tag().ifKnown());
+        return refusal.isEmpty()
+                ? StartVerdict.allows()
+                : facts.require(Need.PEERS, "the group's tag cannot be read")
+                        .then(() -> facts.checkRound(seen -> refusal.filter(_ -> !restartsAsMember(seen))));
     }
 
     /** Returns why a command may neither change the tag nor replace this node's data, or empty if both the tag and the note can be read. */
@@ -55,10 +48,12 @@ public final class UnknownTagFormatRules {
     }
 
     /** Returns whether this node restarts as a member of its serving cluster. It then needs nothing in the tag, and the quorum may need it soon. */
-    private static boolean restartsAsMember(FoundClusters found, Observation observation) {
+    private static boolean restartsAsMember(Observation observation) {
         return !observation.isSettled()
                 && !observation.dataDirectory().isEmpty()
-                && found.withQuorum()
+                && observation
+                        .clusters()
+                        .withQuorum()
                         .flatMap(view -> OwnMemberFinder.in(view, observation))
                         .filter(Member::started)
                         .isPresent();

@@ -61,8 +61,9 @@ public final class ForcedStartRules {
         boolean asksListed = facts.data().identity().isPresent()
                 && facts.earlier().listsOthers()
                 && !facts.hasAsked(StartFacts.Stage.LISTED_MEMBERS);
-        return (asksListed ? Need.LISTED_MEMBERS : Need.PEERS_IF_POSSIBLE)
-                .unlessTried(facts, "a start with this value of ETCD_FORCE_NEW_CLUSTER could harm the other members");
+        return facts.require(
+                asksListed ? Need.LISTED_MEMBERS : Need.PEERS_IF_POSSIBLE,
+                "a start with this value of ETCD_FORCE_NEW_CLUSTER could harm the other members");
     }
 
     /** Holds the start back while the noted option may only be out of sight. Each round reads its place again. */
@@ -78,14 +79,13 @@ public final class ForcedStartRules {
                         + (start.reading() == NextEtcdStart.Reading.UNREAD_FILE
                                 ? "a file with those options is missing or unreadable"
                                 : "systemd does not answer");
-        return facts.seen().isEmpty()
-                ? Need.PEERS.unlessTried(facts, why)
-                : new StartVerdict.Forbids(Decision.Wait.untilSafe(
-                        "etcd's options to be readable",
-                        Fix.of(
-                                "only if you have removed the option, confirm that on this node",
-                                ExternalCommand.delete(note.file())),
-                        Rule.REFUSE_HARMFUL_SETTING.because(why)));
+        Decision wait = Decision.Wait.untilSafe(
+                "etcd's options to be readable",
+                Fix.of(
+                        "only if you have removed the option, confirm that on this node",
+                        ExternalCommand.delete(note.file())),
+                Rule.REFUSE_HARMFUL_SETTING.because(why));
+        return facts.require(Need.PEERS, why).then(() -> new StartVerdict.Forbids(wait));
     }
 
     /** Returns whether there is a note, and the place where the option stood was not read completely. */

@@ -31,22 +31,28 @@ import java.util.OptionalLong;
  * docs/reference/rules.md), and reports the other harmful settings. {@link ForcedStartRules} judges {@code --force-new-cluster}.
  */
 public record HarmfulStartRules(Observation observation, DecisionPolicy policy) {
-    /** {@code adds} says whether this node is about to add its member. Periodic mode also keeps the peers file of an etcd with data, but never starts that etcd. */
-    public static StartVerdict guard(StartFacts facts, DecisionPolicy policy, boolean adds) {
+    /** Judges a start of etcd. Periodic mode also keeps the peers file of an etcd with data, but never starts that etcd. */
+    public static StartVerdict guardStart(StartFacts facts, DecisionPolicy policy) {
         boolean starts = (policy.periodic().isEmpty() || facts.data().isEmpty())
                 && facts.seen().stream().noneMatch(seen -> ForcedStartRules.runs(seen.ownEtcd()));
-        if (!adds && !starts) {
+        return starts
+                ? ForcedStartRules.guard(facts).then(() -> guardSettings(facts, policy, false))
+                : StartVerdict.allows();
+    }
+
+    /** Judges the start that would follow if this node added its member. */
+    public static StartVerdict guardJoin(StartFacts facts, DecisionPolicy policy) {
+        return ForcedStartRules.guard(facts).then(() -> guardSettings(facts, policy, true));
+    }
+
+    private static StartVerdict guardSettings(StartFacts facts, DecisionPolicy policy, boolean adds) {
+        if (facts.data().holdsData() && !mayOutgrowQuota(facts.nextStart())) {
             return StartVerdict.allows();
         }
-        StartVerdict forced = ForcedStartRules.guard(facts);
-        if (!forced.equals(StartVerdict.allows())
-                || (facts.data().holdsData() && !mayOutgrowQuota(facts.nextStart()))) {
-            return forced;
-        }
-        return facts.seen()
-                .map(seen -> StartVerdict.of(new HarmfulStartRules(seen, policy).refuse(adds)))
-                .orElseGet(() -> Need.PEERS_IF_POSSIBLE.unlessTried(
-                        facts, "a start with this value of ETCD_QUOTA_BACKEND_BYTES could harm the other members"));
+        return facts.require(
+                        Need.PEERS_IF_POSSIBLE,
+                        "a start with this value of ETCD_QUOTA_BACKEND_BYTES could harm the other members")
+                .then(() -> facts.checkRound(seen -> new HarmfulStartRules(seen, policy).refuse(adds)));
     }
 
     /** While this member was down, the keys may have outgrown a quota that was lowered on it. */

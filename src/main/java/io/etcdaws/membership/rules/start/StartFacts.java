@@ -1,5 +1,7 @@
 package io.etcdaws.membership.rules.start;
 
+import io.etcdaws.membership.rules.decision.Decision;
+import io.etcdaws.membership.rules.start.StartVerdict.Need;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.EarlierStart;
@@ -12,9 +14,12 @@ import io.etcdaws.model.aws.LocalNode;
 import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.NextEtcdStart;
 import io.etcdaws.model.etcd.PeerUrl;
+import io.etcdaws.model.read.ReadResult;
+import io.etcdaws.model.read.ReadResult.Unreadable;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
@@ -75,9 +80,20 @@ public record StartFacts(
         return files.nextStart();
     }
 
-    /** Returns the group's tag, or empty if there is none or the group is unknown. */
-    public Optional<ClusterTag> tag() {
-        return group.flatMap(ScalingGroup::clusterTag);
+    /** Returns the group's tag. It is absent only if AWS has described the group without one. */
+    public ReadResult<ClusterTag> tag() {
+        return group.map(it -> ReadResult.of(it.clusterTag()))
+                .orElse(new Unreadable<>("AWS has not described the group"));
+    }
+
+    /** Asks the observer for more facts, or allows the start if that need is no longer open. */
+    public StartVerdict require(Need need, String why) {
+        return need.isOpen(this) ? new StartVerdict.Needs(need, why) : StartVerdict.allows();
+    }
+
+    /** Lets a rule object with the evidence of a whole round. Without a round, it has none: a guard that depends on the rule must {@link #require} one. */
+    public StartVerdict checkRound(Function<Observation, Optional<? extends Decision>> rule) {
+        return StartVerdict.of(seen.flatMap(rule));
     }
 
     /** Returns the addresses at which the probes have asked this node's own etcd. */

@@ -3,8 +3,9 @@ package io.etcdaws.membership.rules.start;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.start.StartFacts.Stage;
 import java.util.Optional;
+import java.util.function.Supplier;
 
-/** What a guard says about a start of etcd. */
+/** What a guard says about a start of etcd. A guard is a chain of questions, joined with {@link #then}. */
 public sealed interface StartVerdict {
     static StartVerdict allows() {
         return new Allows();
@@ -35,9 +36,9 @@ public sealed interface StartVerdict {
             this.stage = stage;
         }
 
-        /** Returns this need, or allows the start if the node has already tried to meet it. */
-        public StartVerdict unlessTried(StartFacts facts, String why) {
-            return this != PEERS && facts.hasAsked(stage) ? allows() : new Needs(this, why);
+        /** A whole round meets each need. Without one, a failed attempt ends each need but {@link #PEERS}. */
+        boolean isOpen(StartFacts facts) {
+            return facts.seen().isEmpty() && (this == PEERS || !facts.hasAsked(stage));
         }
     }
 
@@ -45,7 +46,18 @@ public sealed interface StartVerdict {
         return objection.<StartVerdict>map(Forbids::new).orElse(allows());
     }
 
+    /** Asks the next question only if this verdict allows the start. */
+    default StartVerdict then(Supplier<StartVerdict> next) {
+        return switch (this) {
+            case Allows() -> next.get();
+            case Forbids _, Needs _ -> this;
+        };
+    }
+
     default Optional<Decision> objection() {
-        return this instanceof Forbids forbids ? Optional.of(forbids.instead()) : Optional.empty();
+        return switch (this) {
+            case Forbids(var instead) -> Optional.of(instead);
+            case Allows(), Needs _ -> Optional.empty();
+        };
     }
 }
