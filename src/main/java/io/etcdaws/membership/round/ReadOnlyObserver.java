@@ -67,11 +67,12 @@ public final class ReadOnlyObserver extends AbstractBehavior<ReadOnlyObserver.Co
         this.logger = new RoundLogger(ports.settings().mode(), Level.DEBUG);
         this.reporter = new RoundReporter(ports, logger);
         this.pacing = new RoundPacing(ports.settings(), ports.jitter(), ports.now());
+        var metadata = context.spawn(ports.sources().metadataReader(), "metadata-reader");
         var scanner = context.spawn(ports.sources().groupScanner(), "group-scanner");
         var notices = context.messageAdapter(RoundObserver.Noticed.class, NoticeChanged::new);
         var subscribers = new RoundObserver.Subscribers(notices::tell, _ -> {});
         this.observer = context.spawn(
-                RoundObserver.create(ports, scanner, progress, subscribers, Optional.empty()), "observer");
+                RoundObserver.create(ports, metadata, scanner, progress, subscribers, Optional.empty()), "observer");
         context.getChildren().forEach(context::watch);
     }
 
@@ -112,7 +113,7 @@ public final class ReadOnlyObserver extends AbstractBehavior<ReadOnlyObserver.Co
                 GroupObservationHistory.blank(),
                 Optional.empty(),
                 GroupScanner.Depth.FULL,
-                false,
+                Optional.empty(),
                 LastHealthyPeers.NONE,
                 look.terminated(),
                 getContext().messageAdapter(RoundObserver.Reply.class, reply -> new Observed(look, reply))));
@@ -120,21 +121,23 @@ public final class ReadOnlyObserver extends AbstractBehavior<ReadOnlyObserver.Co
     }
 
     private Behavior<Command> onObserved(Observed observed) {
-        if (observed.reply() instanceof RoundObserver.Found found) {
-            ObserverFindings findings = found.findings();
-            Observation seen = findings.with(lifecycle.after(findings).forRules(), ActionResults.NONE);
-            reporter.observed(seen, found.basis().files());
-            timers.cancelAll();
-            observed.look().replyTo().tell(seen);
-            return this;
-        }
-        if (observed.reply() instanceof RoundObserver.Unlisted unlisted) {
-            logger.logObstacle(unlisted.why(), ports.now());
-            timers.startSingleTimer(new RetryDue(observed.look()), pacing.after(Ending.WAITING, false, ports.now()));
-            return this;
-        }
-        // This actor asks for no lock, so it is never locked out.
-        return fail(((RoundObserver.Failed) observed.reply()).result());
+        return switch (observed.reply()) {
+            case RoundObserver.Found found -> {
+                ObserverFindings findings = found.findings();
+                Observation seen = findings.with(lifecycle.after(findings).forRules(), ActionResults.NONE);
+                reporter.observed(seen, found.basis().files());
+                timers.cancelAll();
+                observed.look().replyTo().tell(seen);
+                yield this;
+            }
+            case RoundObserver.Unlisted(var why) -> {
+                logger.logObstacle(why, ports.now());
+                timers.startSingleTimer(
+                        new RetryDue(observed.look()), pacing.after(Ending.WAITING, false, ports.now()));
+                yield this;
+            }
+            case RoundObserver.Failed(var result, var _) -> fail(result);
+        };
     }
 
     private Behavior<Command> fail(RunResult result) {

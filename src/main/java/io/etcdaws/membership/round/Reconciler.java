@@ -1,7 +1,9 @@
 package io.etcdaws.membership.round;
 
 import io.etcdaws.membership.launch.LaunchHookExtender;
+import io.etcdaws.membership.observe.GroupScanner;
 import io.etcdaws.membership.observe.GroupScanner.Depth;
+import io.etcdaws.membership.observe.MetadataReader;
 import io.etcdaws.membership.round.ActionOutcome.Ending;
 import io.etcdaws.membership.round.ReconcilerState.Decided;
 import io.etcdaws.membership.round.ports.Actuators;
@@ -19,6 +21,7 @@ import io.etcdaws.model.LastSnapshotState;
 import io.etcdaws.model.LastSnapshotState.Attempt;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PromotionCheckResult;
+import io.etcdaws.model.aws.LocalNode;
 import io.etcdaws.model.check.Finding;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.platform.ExitCode;
@@ -55,7 +58,11 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
     /** Asks for the next round without a pause. */
     public record DecideSoon() implements Command {}
 
+    private record StartObserved(StartObserver.Reply reply) implements Command {}
+
     private record Observed(RoundObserver.Reply reply) implements Command {}
+
+    private record LockedOut(LocalNode self) implements Command {}
 
     private record Acted(ActionOutcome outcome) implements Command {}
 
@@ -76,6 +83,8 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
     private final RoundPacing pacing;
     private final RunProgress progress = new RunProgress();
     private final boolean hasHashes;
+    private final ActorRef<MetadataReader.Command> metadata;
+    private final ActorRef<GroupScanner.Command> scanner;
     private final ActorRef<RoundObserver.Command> observer;
     private final ActorRef<LifecycleHookKeeper.Command> hookKeeper;
     private final Optional<ActorRef<LastSnapshotSaver.Command>> saver;
@@ -84,6 +93,9 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
 
     private ReconcilerState known;
     private boolean acting;
+
+    /** What the {@link StartObserver} has found. */
+    private Optional<StartFactsDraft> beforeRounds = Optional.empty();
 
     private Reconciler(
             ActorContext<Command> context,
@@ -108,7 +120,8 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
         var tagAnswers = learnFrom(GroupTagger.Answer.class, ReconcilerState::tagAnswered);
         var checks = learnFrom(PromotionCheckResult.class, ReconcilerState::votesChecked);
 
-        var scanner = spawn(ports.sources().groupScanner(), "group-scanner");
+        this.metadata = spawn(ports.sources().metadataReader(), "metadata-reader");
+        this.scanner = spawn(ports.sources().groupScanner(), "group-scanner");
         this.hookKeeper = spawn(
                 LifecycleHookKeeper.create(
                         ports, actuators.group(), known.lifecycle().forRules(), missingHooks),
@@ -122,8 +135,10 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
         // The hook keeper needs a group for its heartbeats even if no round ever ends.
         var subscribers =
                 new RoundObserver.Subscribers(subscriber, it -> hookKeeper.tell(new LifecycleHookKeeper.GroupSeen(it)));
-        this.observer =
-                spawn(RoundObserver.create(ports, scanner, progress, subscribers, Optional.of(result)), "observer");
+        var run = new RoundObserver.Run(
+                result, context.messageAdapter(RoundObserver.LockedOut.class, it -> new LockedOut(it.self())));
+        this.observer = spawn(
+                RoundObserver.create(ports, metadata, scanner, progress, subscribers, Optional.of(run)), "observer");
         this.saver = actuators
                 .snapshots()
                 .map(snapshots -> spawn(LastSnapshotSaver.create(ports, snapshots, attempts), "last-snapshot-saver"));
@@ -154,7 +169,9 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
     @Override
     public Receive<Command> createReceive() {
         return newReceiveBuilder()
+                .onMessage(StartObserved.class, observed -> onStartObserved(observed.reply()))
                 .onMessage(Observed.class, observed -> onObserved(observed.reply()))
+                .onMessage(LockedOut.class, lockedOut -> onLockedOut(lockedOut.self()))
                 .onMessage(Acted.class, acted -> onActed(acted.outcome()))
                 .onMessage(RoundDue.class, _ -> observe())
                 .onMessage(Learned.class, learned -> learn(learned.update().apply(known)))
@@ -175,11 +192,24 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
         if (ports.isPlan() || ports.policy().role() == Role.PROXY) {
             return observe();
         }
-        observer.tell(new RoundObserver.ObserveStart(observed()));
+        var subscribers = new StartObserver.Subscribers(
+                getContext().messageAdapter(StartObserver.Reply.class, StartObserved::new),
+                group -> observer.tell(new RoundObserver.Glanced(group)));
+        spawn(StartObserver.create(ports, metadata, scanner, progress, subscribers), "start-observer");
         return this;
     }
 
-    private Behavior<Command> onStartObserved(StartFacts facts) {
+    private Behavior<Command> onStartObserved(StartObserver.Reply reply) {
+        return switch (reply) {
+            case StartObserver.Found(var draft) -> {
+                beforeRounds = Optional.of(draft);
+                yield decideStart(draft.facts());
+            }
+            case StartObserver.Failed(var failure) -> fail(failure);
+        };
+    }
+
+    private Behavior<Command> decideStart(StartFacts facts) {
         StartGate gate = new StartGate(facts, ports.policy());
         reporter.judged(facts, gate.judge());
         return gate.decide().map(decision -> actWithoutRound(decision, facts)).orElseGet(this::observe);
@@ -196,29 +226,25 @@ public final class Reconciler extends AbstractBehavior<Reconciler.Command> {
                 known.last().map(Decided::seen),
                 // A cluster that needed no change is only checked briefly.
                 known.round().followsConverged() ? Depth.LIGHT : Depth.FULL,
-                !known.settled(),
+                beforeRounds.filter(_ -> !known.settled()),
                 known.recheck(),
                 Set.of(),
-                observed()));
+                getContext().messageAdapter(RoundObserver.Reply.class, Observed::new)));
         return this;
-    }
-
-    private ActorRef<RoundObserver.Reply> observed() {
-        return getContext().messageAdapter(RoundObserver.Reply.class, Observed::new);
     }
 
     private Behavior<Command> onObserved(RoundObserver.Reply reply) {
         return switch (reply) {
-            case RoundObserver.StartObserved(var facts) -> onStartObserved(facts);
             case RoundObserver.Found found -> decide(addOwnFacts(found.findings()), found);
             case RoundObserver.Unlisted(var why) ->
                 goOn(ActionOutcome.waitFor("the group to list this instance").because(why));
-            case RoundObserver.LockedOut(var self) -> {
-                launchExtender.tell(new LaunchHookExtender.LockedOut(self));
-                yield goOn(ActionOutcome.waitFor("another etcd-aws process on this machine"));
-            }
             case RoundObserver.Failed failed -> startWithOwnDataOrFail(failed);
         };
+    }
+
+    private Behavior<Command> onLockedOut(LocalNode self) {
+        launchExtender.tell(new LaunchHookExtender.LockedOut(self));
+        return goOn(ActionOutcome.waitFor("another etcd-aws process on this machine"));
     }
 
     /** Adds what only this process knows to the findings. That includes the latest notice, so a node that was told to terminate during the probes does not join. */

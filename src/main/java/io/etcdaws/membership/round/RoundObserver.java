@@ -4,7 +4,6 @@ import io.etcdaws.membership.observe.EarlierBackupSource;
 import io.etcdaws.membership.observe.GroupScanner;
 import io.etcdaws.membership.observe.GroupScanner.Depth;
 import io.etcdaws.membership.observe.MetadataReader;
-import io.etcdaws.membership.observe.PeerProber;
 import io.etcdaws.membership.observe.TerminationNoticeWatcher;
 import io.etcdaws.membership.round.ObservationDraft.LookUps;
 import io.etcdaws.membership.round.ports.LocalFiles.Contents;
@@ -12,10 +11,8 @@ import io.etcdaws.membership.round.ports.ReconcilerPorts;
 import io.etcdaws.membership.rules.AwsOutageRules;
 import io.etcdaws.membership.rules.FormClusterRules;
 import io.etcdaws.membership.rules.LastHealthyPeers;
-import io.etcdaws.membership.rules.StartGate;
 import io.etcdaws.membership.rules.start.StartFacts;
 import io.etcdaws.membership.rules.start.StartFacts.Stage;
-import io.etcdaws.membership.rules.start.StartVerdict.Need;
 import io.etcdaws.model.DecisionPolicy.Role;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.ScalingGroup;
@@ -31,14 +28,12 @@ import io.etcdaws.model.time.MonotonicTime;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.aws.AwsCallException;
 import io.etcdaws.platform.files.FileErrors;
-import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.Behavior;
@@ -47,43 +42,32 @@ import org.apache.pekko.actor.typed.javadsl.AbstractBehavior;
 import org.apache.pekko.actor.typed.javadsl.ActorContext;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.actor.typed.javadsl.Receive;
-import org.apache.pekko.actor.typed.javadsl.TimerScheduler;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Collects the facts for each decision, in stages. Before the first round, it stops as soon as the {@link StartGate} can answer. A round goes through
- * all stages: the disk, the group, and the peers. The next request may follow after the reply.
+ * Collects the facts of a round, in stages: the disk, the group, and the peers. The next request may follow after the reply.
  *
  * <p>It also follows the termination notices. It passes a notice on at once, so a notice is never overtaken by a later observation.
  */
 final class RoundObserver extends AbstractBehavior<RoundObserver.Command> {
     private static final Logger log = LoggerFactory.getLogger(RoundObserver.class);
 
-    /** A start normally waits this long for the metadata and AWS, which answers within half a second. Without a network, etcd starts this much later. */
-    private static final Duration FOR_TAG = Duration.ofSeconds(3);
-
-    /** A long wait for the tag ends this long before the run times out, so that the peers file can still be written. */
-    private static final Duration RESERVE = Duration.ofSeconds(3);
-
     sealed interface Command {}
-
-    /** Asks for the facts of a start, short of a whole round. The reply comes in time, whoever stays silent. */
-    record ObserveStart(ActorRef<Reply> replyTo) implements Command {}
 
     /**
      * Asks for an observation.
      *
      * @param last is the observation on which the last decision was based
-     * @param beforeStart whether etcd may still start if the observation fails
+     * @param start has what the {@link StartObserver} has found, for as long as etcd may still start if the observation fails
      * @param terminated names the instances whose members need no probe, because such an address is silent until the timeout
      */
     record Observe(
             GroupObservationHistory history,
             Optional<Observation> last,
             Depth depth,
-            boolean beforeStart,
+            Optional<StartFactsDraft> start,
             LastHealthyPeers lastHealthy,
             Set<InstanceId> terminated,
             ActorRef<Reply> replyTo)
@@ -107,9 +91,10 @@ final class RoundObserver extends AbstractBehavior<RoundObserver.Command> {
         }
     }
 
-    sealed interface Reply {}
+    /** The {@link StartObserver} has got an answer about the group that has only its tag. The answer may be late. */
+    record Glanced(ScalingGroup group) implements Command {}
 
-    record StartObserved(StartFacts facts) implements Reply {}
+    sealed interface Reply {}
 
     /** {@code history} must be passed with the next request. {@code probed} says where each peer was asked. */
     record Found(
@@ -119,30 +104,22 @@ final class RoundObserver extends AbstractBehavior<RoundObserver.Command> {
             Map<HostAddress, EtcdEndpoint> probed)
             implements Reply {}
 
-    /** Another etcd-aws process on this machine has the local lock. */
-    record LockedOut(LocalNode self) implements Reply {}
-
     /** AWS does not list this instance, and may only be late. */
     record Unlisted(String why) implements Reply {}
 
     /** If AWS or the metadata has failed before a start, {@code start} has the facts so far. */
     record Failed(RunResult result, Optional<StartFacts> start) implements Reply {}
 
+    /** The run for which the actor takes the local lock. If another etcd-aws process has that lock, {@code lockedOut} gets the only answer. */
+    record Run(Future<?> result, ActorRef<LockedOut> lockedOut) {}
+
+    record LockedOut(LocalNode self) {}
+
     /** The termination notice of this instance has appeared, changed or gone. */
     record Noticed(LocalNode self, TerminationNoticeTracker notices) {}
 
     /** Gets what cannot wait for a reply. {@code groups} gets each answer about the group that has only its tag. */
     record Subscribers(Consumer<Noticed> notices, Consumer<ScalingGroup> groups) {}
-
-    private record Inspected(Contents files) implements Command {}
-
-    private record ListedProbed(PeerProber.Result result) implements Command {}
-
-    private record NodeRead(Depth depth, MonotonicTime deadline, MetadataReader.Reply reply) implements Command {}
-
-    private record Glanced(GroupScanner.ScanReply reply) implements Command {}
-
-    private record TagOverdue() implements Command {}
 
     private record MetadataRead(Observe request, MetadataReader.Reply reply) implements Command {}
 
@@ -161,71 +138,63 @@ final class RoundObserver extends AbstractBehavior<RoundObserver.Command> {
     private record FilesReadAgain(PeersScanned round, ReadResult<ClusterId> backup, Contents files)
             implements Command {}
 
-    private record FilesFailed(Throwable failure) implements Command {}
+    private record FilesFailed(Observe request, Throwable failure) implements Command {}
 
-    private final TimerScheduler<Command> timers;
     private final ReconcilerPorts ports;
     private final ActorRef<MetadataReader.Command> metadata;
     private final ActorRef<GroupScanner.Command> scanner;
     private final ActorRef<PeerScanner.Command> peers;
     private final RunProgress progress;
     private final Subscribers subscribers;
-    private final Optional<Future<?>> run;
-    private final MonotonicTime endOfRun;
+    private final Optional<Run> run;
 
-    private ActorRef<Reply> replyTo;
-    private Optional<StartFactsDraft> start = Optional.empty();
     private Optional<LocalNode> self = Optional.empty();
     private Optional<Observe> awaitingNotices = Optional.empty();
     private TerminationNoticeTracker notices = TerminationNoticeTracker.NONE;
     private Optional<String> pauseTag = Optional.empty();
     private MonotonicTime pauseSeenSince = MonotonicTime.LONG_AGO;
 
+    /** The latest answer about the group. Its tag can still forbid a start of etcd if AWS fails afterwards. */
+    private Optional<ScalingGroup> lastGroup = Optional.empty();
+
     /** Since this time, AWS has answered that the group does not list this instance. */
     private Optional<MonotonicTime> unlistedSince = Optional.empty();
 
     private RoundObserver(
             ActorContext<Command> context,
-            TimerScheduler<Command> timers,
             ReconcilerPorts ports,
+            ActorRef<MetadataReader.Command> metadata,
             ActorRef<GroupScanner.Command> scanner,
             RunProgress progress,
             Subscribers subscribers,
-            Optional<Future<?>> run) {
+            Optional<Run> run) {
         super(context);
-        this.timers = timers;
         this.ports = ports;
-        this.endOfRun = ports.now().plus(ports.settings().timeout());
+        this.metadata = metadata;
         this.scanner = scanner;
         this.progress = progress;
         this.subscribers = subscribers;
         this.run = run;
-        this.replyTo = context.getSystem().deadLetters();
-        this.metadata = context.spawn(ports.sources().metadataReader(), "metadata-reader");
         this.peers = context.spawn(PeerScanner.create(ports), "peer-scanner");
         context.getChildren().forEach(context::watch);
     }
 
-    /** {@code run} is the result of the run for which the actor takes the local lock. It is empty for a command that only looks. */
+    /** {@code run} is empty for a command that only looks. */
     static Behavior<Command> create(
             ReconcilerPorts ports,
+            ActorRef<MetadataReader.Command> metadata,
             ActorRef<GroupScanner.Command> scanner,
             RunProgress progress,
             Subscribers subscribers,
-            Optional<Future<?>> run) {
-        return Behaviors.setup(context -> Behaviors.withTimers(
-                timers -> new RoundObserver(context, timers, ports, scanner, progress, subscribers, run)));
+            Optional<Run> run) {
+        return Behaviors.setup(
+                context -> new RoundObserver(context, ports, metadata, scanner, progress, subscribers, run));
     }
 
     @Override
     public Receive<Command> createReceive() {
         return newReceiveBuilder()
-                .onMessage(ObserveStart.class, this::onObserveStart)
-                .onMessage(Inspected.class, it -> nextStage(StartFactsDraft.of(it.files())))
-                .onMessage(ListedProbed.class, it -> onListedProbed(it.result()))
-                .onMessage(NodeRead.class, this::onNodeRead)
-                .onMessage(Glanced.class, it -> onGlanced(it.reply()))
-                .onMessage(TagOverdue.class, _ -> endTagStage())
+                .onMessage(Glanced.class, it -> onGlanced(it.group()))
                 .onMessage(Observe.class, this::onObserve)
                 .onMessage(MetadataRead.class, it -> onMetadataRead(it.request(), it.reply()))
                 .onMessage(NoticesRead.class, it -> onNoticesRead(it.event()))
@@ -236,112 +205,47 @@ final class RoundObserver extends AbstractBehavior<RoundObserver.Command> {
                 .onMessage(LookedUp.class, it -> onLookedUp(it.round(), it.asked(), it.reply()))
                 .onMessage(BackupRead.class, it -> readFilesAgain(it.round(), it.backup()))
                 .onMessage(FilesReadAgain.class, it -> finish(it.round(), it.backup(), it.files()))
-                .onMessage(FilesFailed.class, it -> onFilesFailed(it.failure()))
+                .onMessage(FilesFailed.class, it -> onFilesFailed(it.request(), it.failure()))
                 .onSignal(Terminated.class, ReconcilerSupervisor::escalate)
                 .build();
     }
 
-    // The stages before the first round: the disk, the members in the peers file, and the tag.
-
-    private Behavior<Command> onObserveStart(ObserveStart request) {
-        replyTo = request.replyTo();
-        return onDisk(() -> new Inspected(new LocalFilesReader(ports).inspect()));
-    }
-
-    private Behavior<Command> nextStage(StartFactsDraft draft) {
-        start = Optional.of(draft);
-        Need need = new StartGate(draft.facts(), ports.policy()).need().orElse(Need.PEERS);
-        return switch (need) {
-            case LISTED_MEMBERS -> probeListed(draft);
-            case TAG_PATIENTLY, TAG -> readNode(draft, need == Need.TAG_PATIENTLY);
-            case PEERS, PEERS_IF_POSSIBLE -> reply(new StartObserved(draft.facts()));
-        };
-    }
-
-    private Behavior<Command> probeListed(StartFactsDraft draft) {
-        progress.waitingFor(FirstDecisionBlocker.PEERS);
-        var results = getContext().messageAdapter(PeerProber.Result.class, ListedProbed::new);
-        for (HostAddress host : draft.listedHosts()) {
-            var prober = ports.sources().prober().apply(ports.endpointOf(host));
-            getContext().spawnAnonymous(prober).tell(new PeerProber.Probe(0, PeerProber.Depth.FULL, results));
+    private Behavior<Command> onGlanced(ScalingGroup group) {
+        if (lastGroup.isEmpty()) {
+            learnTag(group);
         }
         return this;
-    }
-
-    private Behavior<Command> onListedProbed(PeerProber.Result result) {
-        StartFactsDraft draft = start.orElseThrow().with(result);
-        start = Optional.of(draft);
-        return draft.listed().size() < draft.listedHosts().size() ? this : nextStage(draft.after(Stage.LISTED_MEMBERS));
-    }
-
-    private Behavior<Command> readNode(StartFactsDraft draft, boolean patiently) {
-        Duration longest = ports.now().until(endOfRun).minus(RESERVE);
-        Duration limit = patiently && longest.compareTo(FOR_TAG) > 0 ? longest : FOR_TAG;
-        MonotonicTime deadline = ports.now().plus(limit);
-        // If the hardware does not name this instance, no start is possible without the metadata.
-        timers.startSingleTimer(new TagOverdue(), draft.files().machine().isPresent() ? limit : FOR_TAG);
-        progress.waitingFor(FirstDecisionBlocker.METADATA);
-        Depth depth = patiently ? Depth.TAG : Depth.BRIEF;
-        metadata.tell(new MetadataReader.Read(forOneReply(reply -> new NodeRead(depth, deadline, reply))));
-        return this;
-    }
-
-    private Behavior<Command> onNodeRead(NodeRead read) {
-        if (hasAskedForTag() || !(read.reply() instanceof MetadataReader.Identified identified)) {
-            return endTagStage();
-        }
-        start = start.map(it -> it.with(identified.node()));
-        timers.startSingleTimer(new TagOverdue(), ports.now().until(read.deadline()));
-        progress.waitingFor(FirstDecisionBlocker.AWS);
-        scanner.tell(new GroupScanner.Scan(identified.node(), read.depth(), forOneReply(Glanced::new)));
-        return this;
-    }
-
-    /** A late answer counts, too, unless a round has had a newer one. Its tag can still forbid the start if AWS fails afterwards. */
-    private Behavior<Command> onGlanced(GroupScanner.ScanReply reply) {
-        if (reply instanceof GroupScanner.Scanned scanned && lacksTag()) {
-            learnTag(scanned.group());
-        }
-        return endTagStage();
-    }
-
-    private Behavior<Command> endTagStage() {
-        timers.cancelAll();
-        return hasAskedForTag() ? this : nextStage(start.orElseThrow().after(Stage.TAG));
-    }
-
-    private boolean hasAskedForTag() {
-        return start.orElseThrow().facts().hasAsked(Stage.TAG);
-    }
-
-    private boolean lacksTag() {
-        return start.filter(it -> it.group().isEmpty()).isPresent();
     }
 
     private void learnTag(ScalingGroup group) {
-        start = start.map(it -> it.with(group));
+        lastGroup = Optional.of(group);
         subscribers.groups().accept(group);
     }
 
     // The stages of a round. The first one also identifies this instance.
 
     private Behavior<Command> onObserve(Observe request) {
-        replyTo = request.replyTo();
         if (self.isPresent()) {
             progress.waitingFor(FirstDecisionBlocker.DISK);
-            return onDisk(() -> new FilesRead(request, new LocalFilesReader(ports).readFor(run, request.last())));
+            var reader = new LocalFilesReader(ports);
+            return onDisk(request, () -> new FilesRead(request, reader.readFor(run.map(Run::result), request.last())));
         }
         progress.waitingFor(FirstDecisionBlocker.METADATA);
-        metadata.tell(new MetadataReader.Read(forOneReply(reply -> new MetadataRead(request, reply))));
+        var to = getContext().messageAdapter(MetadataReader.Reply.class, it -> new MetadataRead(request, it));
+        metadata.tell(new MetadataReader.Read(to));
         return this;
     }
 
-    /** A member goes on only after it has read its notices, because a terminating node must not join. */
     private Behavior<Command> onMetadataRead(Observe request, MetadataReader.Reply reply) {
-        if (reply instanceof MetadataReader.MetadataFailed failed) {
-            return fail(request, new RunResult(ExitCode.METADATA, failed.message()));
-        }
-        LocalNode node = ((MetadataReader.Identified) reply).node();
+        return switch (reply) {
+            case MetadataReader.Identified(var node) -> onIdentified(request, node);
+            case MetadataReader.MetadataFailed(var why) ->
+                fail(request, new RunResult(ExitCode.METADATA, why), request.start());
+        };
+    }
+
+    /** A member goes on only after it has read its notices, because a terminating node must not join. */
+    private Behavior<Command> onIdentified(Observe request, LocalNode node) {
         self = Optional.of(node);
         log.atLevel(run.isPresent() ? Level.INFO : Level.DEBUG)
                 .log("this node is {} at {} in {}", node.id(), node.address(), node.zone());
@@ -369,15 +273,17 @@ final class RoundObserver extends AbstractBehavior<RoundObserver.Command> {
     private Behavior<Command> onFilesRead(Observe request, Optional<Contents> filesIfLocked) {
         if (filesIfLocked.isEmpty()) {
             progress.waitingFor(FirstDecisionBlocker.LOCK);
-            return reply(new LockedOut(self.orElseThrow()));
+            run.orElseThrow().lockedOut().tell(new LockedOut(self.orElseThrow()));
+            return this;
         }
         Contents files = filesIfLocked.get();
         // A node with a termination notice probes all peers fully.
         LastHealthyPeers healthy = notices.notice().isPresent() ? LastHealthyPeers.NONE : request.lastHealthy();
         var basis = new ScanAndProbe(request, files, ports.clock().countingSuspensions(), healthy, Optional.empty());
-        start = start.map(it -> it.with(self.orElseThrow()).with(files));
         // An observation also needs EC2. If only EC2 fails, the group's tag can still forbid a start with own data.
-        return request.beforeStart() && lacksTag() && files.dataDirectory().holdsData()
+        return request.start().isPresent()
+                        && lastGroup.isEmpty()
+                        && files.dataDirectory().holdsData()
                 ? scanGroup(basis, Depth.TAG)
                 : scanAndProbe(basis);
     }
@@ -397,14 +303,16 @@ final class RoundObserver extends AbstractBehavior<RoundObserver.Command> {
     }
 
     private Behavior<Command> onGroupScanned(ScanAndProbe basis, Depth depth, GroupScanner.ScanReply reply) {
-        if (!(reply instanceof GroupScanner.Scanned scanned)) {
-            return onAwsFailed(basis, ((GroupScanner.CallFailed) reply).failure());
-        }
-        if (depth == Depth.TAG) {
-            learnTag(scanned.group());
-            return scanAndProbe(basis);
-        }
-        return scanPeers(basis, scanned.group(), basis.request().history().withScan(scanned.group(), scanned.at()));
+        return switch (reply) {
+            case GroupScanner.Scanned(var group, var _)
+            when depth == Depth.TAG -> {
+                learnTag(group);
+                yield scanAndProbe(basis);
+            }
+            case GroupScanner.Scanned(var group, var at) ->
+                scanPeers(basis, group, basis.request().history().withScan(group, at));
+            case GroupScanner.CallFailed(var failure) -> onAwsFailed(basis, failure);
+        };
     }
 
     private Behavior<Command> scanPeers(ScanAndProbe basis, ScalingGroup group, GroupObservationHistory history) {
@@ -430,9 +338,11 @@ final class RoundObserver extends AbstractBehavior<RoundObserver.Command> {
     }
 
     private Behavior<Command> onLookedUp(PeersScanned round, LookUps asked, GroupScanner.LookUpReply reply) {
-        return reply instanceof GroupScanner.LookedUp it
-                ? searchBackup(new PeersScanned(round.basis(), round.draft().lookedUp(asked, it.found(), it.at())))
-                : onAwsFailed(round.basis(), ((GroupScanner.CallFailed) reply).failure());
+        return switch (reply) {
+            case GroupScanner.LookedUp(var found, var at) ->
+                searchBackup(new PeersScanned(round.basis(), round.draft().lookedUp(asked, found, at)));
+            case GroupScanner.CallFailed(var failure) -> onAwsFailed(round.basis(), failure);
+        };
     }
 
     private Behavior<Command> searchBackup(PeersScanned round) {
@@ -452,17 +362,21 @@ final class RoundObserver extends AbstractBehavior<RoundObserver.Command> {
     private Behavior<Command> readFilesAgain(PeersScanned round, ReadResult<ClusterId> backup) {
         progress.waitingFor(FirstDecisionBlocker.DISK);
         ScalingGroup group = round.draft().group();
-        return onDisk(() -> new FilesReadAgain(round, backup, new LocalFilesReader(ports).readAfterProbes(group)));
+        return onDisk(
+                round.basis().request(),
+                () -> new FilesReadAgain(round, backup, new LocalFilesReader(ports).readAfterProbes(group)));
     }
 
     private Behavior<Command> finish(PeersScanned round, ReadResult<ClusterId> backup, Contents files) {
         ObservationDraft draft = round.draft();
         MonotonicTime now = ports.now();
         unlistedSince = Optional.empty();
-        start = start.map(it -> it.with(draft.group()));
+        lastGroup = Optional.of(draft.group());
         Contents examined = files.with(round.basis().files().dataDirectory().examination());
         var finished = draft.finish(now, examined, backup, pauseIn(draft.group(), now));
-        return reply(new Found(round.basis(), finished.findings(), finished.history(), draft.probed()));
+        return reply(
+                round.basis().request(),
+                new Found(round.basis(), finished.findings(), finished.history(), draft.probed()));
     }
 
     /** Returns the pause that is in effect. The time since this process first saw it ends a pause even if the wall clock is wrong. */
@@ -487,37 +401,34 @@ final class RoundObserver extends AbstractBehavior<RoundObserver.Command> {
             case USE_LAST_ANSWER ->
                 scanAndProbe(new ScanAndProbe(
                         request, basis.files(), basis.clock(), basis.lastHealthy(), Optional.of(failure)));
-            case ASK_AGAIN -> reply(new Unlisted(failure.getMessage() + AwsOutageRules.whyItAsksAgain(ports.policy())));
-            case FAIL -> fail(request, RunResult.of(failure));
+            case ASK_AGAIN ->
+                reply(request, new Unlisted(failure.getMessage() + AwsOutageRules.whyItAsksAgain(ports.policy())));
+            case FAIL ->
+                fail(
+                        request,
+                        RunResult.of(failure),
+                        request.start().map(it -> it.with(self.orElseThrow()).with(basis.files())));
         };
     }
 
-    private Behavior<Command> fail(Observe request, RunResult result) {
-        var facts = start.filter(_ -> request.beforeStart())
-                .map(it -> it.after(Stage.PEERS).facts());
-        return reply(new Failed(result, facts));
+    /** Reports that AWS or the metadata has failed. {@code start} lacks only the latest answer about the group. */
+    private Behavior<Command> fail(Observe request, RunResult result, Optional<StartFactsDraft> start) {
+        Optional<StartFacts> facts = start.map(
+                it -> lastGroup.map(it::with).orElse(it).after(Stage.PEERS).facts());
+        return reply(request, new Failed(result, facts));
     }
 
-    private Behavior<Command> onFilesFailed(Throwable failure) {
-        return reply(new Failed(LocalFilesReader.explain(failure), Optional.empty()));
+    private Behavior<Command> onFilesFailed(Observe request, Throwable failure) {
+        return reply(request, new Failed(LocalFilesReader.explain(failure), Optional.empty()));
     }
 
-    private Behavior<Command> onDisk(Callable<Command> work) {
-        getContext().pipeToSelf(ports.onDisk(work), (done, why) -> why == null ? done : new FilesFailed(why));
+    private Behavior<Command> onDisk(Observe request, Callable<Command> work) {
+        getContext().pipeToSelf(ports.onDisk(work), (done, why) -> why == null ? done : new FilesFailed(request, why));
         return this;
     }
 
-    /** Returns the address for a reply that may come late. A message adapter would take it for the reply to a later request of the same type. */
-    private <T> ActorRef<T> forOneReply(Function<T, Command> wrap) {
-        ActorRef<Command> observer = getContext().getSelf();
-        return getContext().spawnAnonymous(Behaviors.<T>receiveMessage(reply -> {
-            observer.tell(wrap.apply(reply));
-            return Behaviors.stopped();
-        }));
-    }
-
-    private Behavior<Command> reply(Reply reply) {
-        replyTo.tell(reply);
+    private Behavior<Command> reply(Observe request, Reply reply) {
+        request.replyTo().tell(reply);
         return this;
     }
 }

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Holds the answers that the {@link RoundObserver} has got about the next start of etcd. It does no input or output, and has no rules. */
+/** Holds the answers that the {@link StartObserver}, and then a failed round, have got about the next start of etcd. It does no input or output, and has no rules. */
 record StartFactsDraft(
         Stage asked,
         Contents files,

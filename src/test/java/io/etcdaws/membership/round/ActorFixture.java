@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.OneThread;
+import io.etcdaws.membership.round.ports.ReconcilerPorts;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.config.ReconcileSettings.Mode;
 import java.util.Optional;
@@ -17,7 +18,9 @@ abstract class ActorFixture extends ReconcilerFixture {
 
     ActorRef<RoundObserver.Command> observer(Mode mode) {
         var nobody = new RoundObserver.Subscribers(notice -> {}, group -> {});
-        return spawn(RoundObserver.create(ports(mode), aws.ref(), progress, nobody, Optional.empty()));
+        ReconcilerPorts ports = ports(mode);
+        return spawn(RoundObserver.create(
+                ports, spawn(ports.sources().metadataReader()), aws.ref(), progress, nobody, Optional.empty()));
     }
 
     void expectOutcome(ActionOutcome.Ending ending) {

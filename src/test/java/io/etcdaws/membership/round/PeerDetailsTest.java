@@ -48,7 +48,7 @@ class PeerDetailsTest extends ActorFixture {
                         history,
                         Optional.empty(),
                         GroupScanner.Depth.FULL,
-                        false,
+                        Optional.empty(),
                         LastHealthyPeers.NONE,
                         Set.of(),
                         replies.ref()));

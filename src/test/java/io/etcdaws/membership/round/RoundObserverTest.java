@@ -69,7 +69,7 @@ class RoundObserverTest extends ActorFixture {
                 GroupObservationHistory.blank(),
                 last,
                 Depth.FULL,
-                false,
+                Optional.empty(),
                 LastHealthyPeers.NONE,
                 Set.of(),
                 replies.ref()));
