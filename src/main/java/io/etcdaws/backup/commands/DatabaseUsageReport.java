@@ -23,7 +23,9 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -38,6 +40,24 @@ record DatabaseUsageReport(DatabaseCopy copy, DatabaseContents contents, Optiona
     private static final Duration LONGEST_USUAL_HISTORY = Duration.ofHours(3);
 
     private static final int LONGEST_KEY = 120;
+
+    private record Usage(
+            long overheadBytes,
+            long freeBytes,
+            long databaseBytes,
+            OptionalLong quotaBytes,
+            boolean full,
+            String source,
+            long revision,
+            long compactedRevision,
+            KeyUsageTotals selected,
+            List<JsonObject> largest,
+            List<Written> mostWritten,
+            Optional<String> compactionWarning,
+            String step,
+            String advice) {}
+
+    private record Written(String key, long revisions, long version) {}
 
     CommandReport report() {
         List<String> lines = new ArrayList<>();
@@ -139,50 +159,36 @@ record DatabaseUsageReport(DatabaseCopy copy, DatabaseContents contents, Optiona
     }
 
     private JsonObject json() {
-        JsonObject json = json(contents.all());
-        json.addProperty("overheadBytes", contents.overhead());
-        json.addProperty("freeBytes", contents.database().free());
-        json.addProperty("databaseBytes", contents.database().size());
-        copy.quota().ifPresent(it -> json.addProperty("quotaBytes", it));
-        json.addProperty("full", contents.database().noSpace());
-        json.addProperty("source", copy.source());
-        json.addProperty("revision", contents.revision());
-        json.addProperty("compactedRevision", contents.compacted());
-        json.add("selected", json(contents.selected().total()));
-        json.add(
-                "largest",
-                Json.tree(contents.selected().largest().stream()
-                        .map(DatabaseUsageReport::json)
-                        .toList()));
-        json.add(
-                "mostWritten",
-                Json.tree(contents.selected().busiest().stream()
-                        .map(DatabaseUsageReport::json)
-                        .toList()));
-        compactionWarning().ifPresent(it -> json.addProperty("compactionWarning", it));
-        json.addProperty("step", ObservationText.name(DatabaseSpaceRemedy.of(contents, copy.quota())));
-        json.addProperty("advice", advice());
-        return json;
-    }
-
-    private static JsonObject json(KeyUsageTotals totals) {
-        return Json.tree(totals).getAsJsonObject();
+        return Json.merged(
+                contents.all(),
+                new Usage(
+                        contents.overhead(),
+                        contents.database().free(),
+                        contents.database().size(),
+                        copy.quota(),
+                        contents.database().noSpace(),
+                        copy.source(),
+                        contents.revision(),
+                        contents.compacted(),
+                        contents.selected().total(),
+                        contents.selected().largest().stream()
+                                .map(DatabaseUsageReport::json)
+                                .toList(),
+                        contents.selected().busiest().stream()
+                                .map(it -> new Written(
+                                        TerminalEscaper.inAscii(it.key().toString()), it.revisions(), it.version()))
+                                .toList(),
+                        compactionWarning(),
+                        ObservationText.name(DatabaseSpaceRemedy.of(contents, copy.quota())),
+                        advice()));
     }
 
     private static JsonObject json(KeyUsageRanking.Share share) {
-        JsonObject json = json(share.totals());
-        json.addProperty(
-                share.isKey() ? "key" : "prefix",
-                TerminalEscaper.inAscii(share.name().toString()));
-        return json;
-    }
-
-    private static JsonObject json(KeyUsageRanking.BusyKey key) {
-        JsonObject json = new JsonObject();
-        json.addProperty("key", TerminalEscaper.inAscii(key.key().toString()));
-        json.addProperty("revisions", key.revisions());
-        json.addProperty("version", key.version());
-        return json;
+        return Json.merged(
+                share.totals(),
+                Map.of(
+                        share.isKey() ? "key" : "prefix",
+                        TerminalEscaper.inAscii(share.name().toString())));
     }
 
     private static String shown(EtcdKey key) {

@@ -5,6 +5,7 @@ import io.etcdaws.backup.rules.RestorableRanges;
 import io.etcdaws.backup.rules.SnapshotName;
 import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.platform.Json;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -15,23 +16,22 @@ import java.util.stream.Collectors;
  * @param restorable the span around it in which any revision can be restored
  */
 record ListedSnapshot(Snapshot snapshot, List<SnapshotName> names, Optional<RestorableRanges.Span> restorable) {
+    private record Additions(Optional<List<String>> names, Optional<Range> restorable) {}
+
+    private record Range(Instant from, Instant to, long firstRevision, long lastRevision) {}
+
     String line() {
         return snapshot.summary() + names.stream().map(it -> ", named " + it).collect(Collectors.joining());
     }
 
     JsonObject json() {
-        JsonObject json = snapshot.toJsonTree();
-        if (!names.isEmpty()) {
-            json.add("names", Json.tree(names.stream().map(SnapshotName::text).toList()));
-        }
-        restorable.ifPresent(span -> {
-            JsonObject fields = new JsonObject();
-            fields.addProperty("from", span.from().toString());
-            fields.addProperty("to", span.to().toString());
-            fields.addProperty("firstRevision", span.firstRevision());
-            fields.addProperty("lastRevision", span.lastRevision());
-            json.add("restorable", fields);
-        });
-        return json;
+        return Json.merged(
+                snapshot.toJsonTree(),
+                new Additions(
+                        names.isEmpty()
+                                ? Optional.empty()
+                                : Optional.of(
+                                        names.stream().map(SnapshotName::text).toList()),
+                        restorable.map(it -> new Range(it.from(), it.to(), it.firstRevision(), it.lastRevision()))));
     }
 }

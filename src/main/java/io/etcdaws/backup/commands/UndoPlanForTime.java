@@ -5,7 +5,9 @@ import io.etcdaws.backup.rules.TimeProof;
 import io.etcdaws.backup.rules.undo.UndoCommandLine;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.platform.CommandFailedException;
+import io.etcdaws.platform.Json;
 import io.etcdaws.platform.cli.CommandReport;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -45,9 +47,7 @@ record UndoPlanForTime(UndoPlan plan, TimeProof proof, UndoCommandLine including
     }
 
     private JsonObject withProof(CommandReport report) {
-        JsonObject json = report.json().getAsJsonObject().deepCopy();
-        proof.completeUntil().ifPresent(it -> json.addProperty("provenUntil", it.toString()));
-        json.addProperty("includingRevision", proof.including());
-        return json;
+        record Proof(Optional<Instant> provenUntil, long includingRevision) {}
+        return Json.merged(report.json(), new Proof(proof.completeUntil(), proof.including()));
     }
 }

@@ -1,6 +1,5 @@
 package io.etcdaws.backup.commands;
 
-import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import io.etcdaws.backup.rules.undo.KeySelection;
 import io.etcdaws.backup.rules.undo.KeyUndoAction;
@@ -11,10 +10,13 @@ import io.etcdaws.backup.undo.UndoWriter;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.platform.ExitCode;
+import io.etcdaws.platform.Json;
 import io.etcdaws.platform.cli.CommandReport;
 import io.etcdaws.platform.files.FileErrors;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -45,6 +47,14 @@ record UndoReport(KeyDifference difference, long present) {
         }
         return CommandReport.of(lines, json());
     }
+
+    private record Source(long revision, String source, long same) {}
+
+    record Group(long count, List<Key> keys) {}
+
+    record Key(String key, Optional<String> now, Optional<String> then) {}
+
+    private record Result(long written, Group changedMeanwhile, Group tooLarge, Optional<String> wayBack) {}
 
     private Fix whyNoKey() {
         KeyDifference.Request request = difference.request();
@@ -112,45 +122,36 @@ record UndoReport(KeyDifference difference, long present) {
     }
 
     private JsonObject json() {
-        JsonObject json = new JsonObject();
-        json.addProperty("revision", difference.request().revision());
-        json.addProperty("source", difference.source());
-        json.addProperty("same", difference.sameCount());
+        Map<String, Group> groups = new LinkedHashMap<>();
         for (KeyUndoAction action : KeyUndoAction.values()) {
-            json.add(field(action), group(difference.count(action), difference.listed(action).stream()));
+            groups.put(field(action), group(difference.count(action), difference.listed(action).stream()));
         }
-        return json;
+        return Json.merged(
+                new Source(difference.request().revision(), difference.source(), difference.sameCount()), groups);
     }
 
-    static JsonObject group(long count, Stream<KeyDifference.Listed> listed) {
-        JsonArray keys = new JsonArray();
-        listed.forEach(entry -> {
-            JsonObject key = new JsonObject();
-            key.addProperty("key", TerminalEscaper.inAscii(entry.key().toString()));
-            entry.now().ifPresent(it -> key.addProperty("now", TerminalEscaper.inAscii(it)));
-            entry.then().ifPresent(it -> key.addProperty("then", TerminalEscaper.inAscii(it)));
-            keys.add(key);
-        });
-        JsonObject group = new JsonObject();
-        group.addProperty("count", count);
-        group.add("keys", keys);
-        return group;
+    static Group group(long count, Stream<KeyDifference.Listed> listed) {
+        return new Group(
+                count,
+                listed.map(it -> new Key(
+                                TerminalEscaper.inAscii(it.key().toString()),
+                                it.now().map(TerminalEscaper::inAscii),
+                                it.then().map(TerminalEscaper::inAscii)))
+                        .toList());
     }
 
     CommandReport ofResult(UndoWriter undo) {
         List<String> lines = new ArrayList<>();
-        JsonObject json = json();
-        json.addProperty("written", undo.written());
-        json.add("changedMeanwhile", skipped(undo.changed(), "changed by somebody meanwhile", lines));
-        json.add("tooLarge", skipped(undo.tooLarge(), "too large for etcd's --max-request-bytes", lines));
+        Group changed = skipped(undo.changed(), "changed by somebody meanwhile", lines);
+        Group tooLarge = skipped(undo.tooLarge(), "too large for etcd's --max-request-bytes", lines);
         lines.add(undo.written() == 0 ? "No key was put back." : "Put back " + keys(undo.written()) + ".");
-        undo.revisionBefore().ifPresent(revision -> {
-            json.addProperty(
-                    "wayBack",
-                    TerminalEscaper.inAscii(difference.wayBack(revision).line()));
-            lines.addAll(Fix.of("To undo this undo, run", difference.wayBack(revision))
-                    .lines());
-        });
+        Optional<UndoCommandLine> wayBack =
+                undo.revisionBefore().stream().mapToObj(difference::wayBack).findFirst();
+        wayBack.ifPresent(
+                it -> lines.addAll(Fix.of("To undo this undo, run", it).lines()));
+        JsonObject json = Json.merged(
+                json(),
+                new Result(undo.written(), changed, tooLarge, wayBack.map(it -> TerminalEscaper.inAscii(it.line()))));
         long skipped = undo.changed().count() + undo.tooLarge().count();
         CommandReport report = CommandReport.of(lines, json);
         return skipped == 0
@@ -162,7 +163,7 @@ record UndoReport(KeyDifference difference, long present) {
                                 Fix.of("see the difference that is left", again().asDryRun())));
     }
 
-    private static JsonObject skipped(UndoWriter.Skipped skipped, String why, List<String> lines) {
+    private static Group skipped(UndoWriter.Skipped skipped, String why, List<String> lines) {
         if (skipped.count() > 0) {
             lines.add("Left " + keys(skipped.count()) + " alone, " + why + ":");
             skipped.first().forEach(key -> lines.add("  " + key.quoted()));

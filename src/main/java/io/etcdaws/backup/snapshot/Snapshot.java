@@ -1,7 +1,5 @@
 package io.etcdaws.backup.snapshot;
 
-import com.google.gson.Gson;
-import com.google.gson.GsonBuilder;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
@@ -16,6 +14,7 @@ import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.model.etcd.PeerUrl;
 import io.etcdaws.model.etcd.RevisionTimeEvidence;
 import io.etcdaws.model.etcd.SnapshotId;
+import io.etcdaws.platform.Json;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -60,15 +59,35 @@ public record Snapshot(
     /** A description without the field has this format, too. docs/maintainers/formats.md says when it changes. */
     private static final JsonPrimitive FORMAT = new JsonPrimitive(1);
 
-    private static final Gson GSON =
-            new GsonBuilder().setPrettyPrinting().disableHtmlEscaping().create();
-
     /**
      * A member of the cluster.
      *
      * @param name empty if it has never started
      */
     public record SnapshotMember(String name, String peerUrl) {}
+
+    /** The fields of the file. A flag that is not set is left out. */
+    private record Stored(
+            JsonPrimitive format,
+            String id,
+            Instant takenAt,
+            long revision,
+            long size,
+            String sha256,
+            String etcdVersion,
+            List<SnapshotMember> members,
+            Optional<Boolean> beforeRestore,
+            Optional<String> savedBy,
+            Optional<Instant> agreedAt,
+            Optional<String> confirmedBy,
+            Optional<String> unconfirmed,
+            Optional<String> clusterTag,
+            OptionalLong quota,
+            OptionalLong usersVersion,
+            Optional<Instant> reachedBy,
+            Optional<Instant> notPassedAt,
+            Optional<Boolean> suspect,
+            Optional<String> drillFinding) {}
 
     public Snapshot {
         members = List.copyOf(members);
@@ -164,36 +183,43 @@ public record Snapshot(
 
     /** As it is kept. */
     public String toJson() {
-        return GSON.toJson(toJsonTree()) + "\n";
+        return Json.text(toJsonTree());
     }
 
     /** As it is kept, and printed for programs. */
-    public JsonObject toJsonTree() {
-        JsonObject json = new JsonObject();
-        json.add("format", FORMAT);
-        json.addProperty("id", id.toString());
-        json.addProperty("takenAt", takenAt.toString());
-        json.addProperty("revision", revision);
-        json.addProperty("size", size);
-        json.addProperty("sha256", sha256);
-        json.addProperty("etcdVersion", etcdVersion);
-        json.add("members", GSON.toJsonTree(members));
-        if (beforeRestore) {
-            json.addProperty("beforeRestore", true);
-        }
-        provenance.member().ifPresent(member -> json.addProperty("savedBy", member.toString()));
-        provenance.agreedAt().ifPresent(at -> json.addProperty("agreedAt", at.toString()));
-        provenance.confirmedBy().ifPresent(member -> json.addProperty("confirmedBy", member.toString()));
-        provenance.whyUnconfirmed().ifPresent(why -> json.addProperty("unconfirmed", why));
-        provenance.clusterTag().ifPresent(key -> json.addProperty("clusterTag", key));
-        quota.ifPresent(bytes -> json.addProperty("quota", bytes));
-        usersVersion.ifPresent(version -> json.addProperty("usersVersion", version));
-        times.forEach(it -> json.addProperty(fieldOf(it.side()), it.at().toString()));
-        if (isSuspect()) {
-            json.addProperty("suspect", true);
-        }
-        provenance.drillFinding().ifPresent(it -> json.addProperty("drillFinding", it));
-        return json;
+    public JsonElement toJsonTree() {
+        return Json.tree(new Stored(
+                FORMAT,
+                id.toString(),
+                takenAt,
+                revision,
+                size,
+                sha256,
+                etcdVersion,
+                members,
+                flag(beforeRestore),
+                provenance.member().map(MemberId::toString),
+                provenance.agreedAt(),
+                provenance.confirmedBy().map(MemberId::toString),
+                provenance.whyUnconfirmed(),
+                provenance.clusterTag(),
+                quota,
+                usersVersion,
+                timeOf(RevisionTimeEvidence.Side.REACHED),
+                timeOf(RevisionTimeEvidence.Side.NOT_PASSED),
+                flag(isSuspect()),
+                provenance.drillFinding()));
+    }
+
+    private static Optional<Boolean> flag(boolean isSet) {
+        return isSet ? Optional.of(true) : Optional.empty();
+    }
+
+    private Optional<Instant> timeOf(RevisionTimeEvidence.Side side) {
+        return times.reversed().stream()
+                .filter(it -> it.side() == side)
+                .map(RevisionTimeEvidence::at)
+                .findFirst();
     }
 
     /** One line for people. */

@@ -20,21 +20,27 @@ import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.etcd.InitialCluster;
 import io.etcdaws.platform.Json;
+import java.util.List;
+import java.util.Map;
 
 /** A decision as JSON, for programs that read plans and the status. */
 public final class DecisionJson {
-    private final JsonObject json = new JsonObject();
+    private record Common(String kind, String summary, String rule, String why, List<String> evidence) {}
+
+    private record PeersFile(String initialClusterState, List<String> initialCluster) {}
+
+    private record Advice(List<Fix.Shown> advice, String fix) {}
 
     private DecisionJson() {}
 
     public static JsonObject of(Decision decision) {
-        DecisionJson all = new DecisionJson()
-                .with("kind", kindOf(decision))
-                .with("summary", decision.summary())
-                .with("rule", decision.reason().rule())
-                .with("why", decision.reason().why());
-        all.json.add("evidence", Json.tree(decision.reason().evidence()));
-        return all.withFieldsOf(decision).json;
+        Common common = new Common(
+                kindOf(decision),
+                decision.summary(),
+                decision.reason().rule().toString(),
+                decision.reason().why(),
+                decision.reason().evidence());
+        return Json.merged(common, fieldsOf(decision));
     }
 
     /** Returns the released name of a decision's kind. */
@@ -56,43 +62,40 @@ public final class DecisionJson {
         };
     }
 
-    private DecisionJson withFieldsOf(Decision decision) {
+    private static Object fieldsOf(Decision decision) {
         return switch (decision) {
-            case WritePeersFile(var content, var _) -> with(content);
-            case Converged(var content, var _) -> with(content);
-            case Refuse(var fix, var _) -> with(fix);
-            case ChangeMembership due -> with("change", due.change());
-            case TransferLeadership move -> with("to", move.to());
-            case WriteTag(var tag, var _) -> with("tag", tag);
-            case CompleteLifecycle(var transition, var _) -> with("transition", ObservationText.name(transition));
+            case WritePeersFile(var content, var _) -> peersFile(content);
+            case Converged(var content, var _) -> peersFile(content);
+            case Refuse(var fix, var _) -> advice(fix);
+            case ChangeMembership due -> field("change", due.change());
+            case TransferLeadership move -> field("to", move.to());
+            case WriteTag(var tag, var _) -> field("tag", tag);
+            case CompleteLifecycle(var transition, var _) -> field("transition", ObservationText.name(transition));
             case HoldLifecycle(var transition, var waitingFor, var fix, var _) ->
-                with("transition", ObservationText.name(transition))
-                        .with("waitingFor", waitingFor)
-                        .with(fix);
+                Json.merged(
+                        field("transition", ObservationText.name(transition)),
+                        field("waitingFor", waitingFor),
+                        advice(fix));
             case WaitForOtherNode(var change, var node, var _) ->
-                with("change", change).with("node", node);
-            case Wait wait -> with("waitingFor", wait.waitingFor()).with(wait.fix());
+                Json.merged(field("change", change), field("node", node));
+            case Wait wait -> Json.merged(field("waitingFor", wait.waitingFor()), advice(wait.fix()));
             case CompareFirst compare ->
-                with("waitingFor", CompareFirst.WAITING_FOR).with(compare.fix());
-            case KeepPeersFile _, SetAside _, StopEtcd _ -> this;
+                Json.merged(field("waitingFor", CompareFirst.WAITING_FOR), advice(compare.fix()));
+            case KeepPeersFile _, SetAside _, StopEtcd _ -> Map.of();
         };
     }
 
-    private DecisionJson with(String key, Object value) {
-        json.addProperty(key, value.toString());
-        return this;
+    private static Map<String, String> field(String name, Object value) {
+        return Map.of(name, value.toString());
     }
 
-    private DecisionJson with(Fix fix) {
-        json.add("advice", Json.tree(fix.shown()));
-        return with("fix", fix);
+    private static Advice advice(Fix fix) {
+        return new Advice(fix.shown(), fix.toString());
     }
 
-    private DecisionJson with(InitialCluster content) {
-        with("initialClusterState", ObservationText.name(content.state()));
-        json.add(
-                "initialCluster",
-                Json.tree(content.entries().stream().map(String::valueOf).toList()));
-        return this;
+    private static PeersFile peersFile(InitialCluster content) {
+        return new PeersFile(
+                ObservationText.name(content.state()),
+                content.entries().stream().map(String::valueOf).toList());
     }
 }

@@ -1,6 +1,5 @@
 package io.etcdaws.membership.report;
 
-import com.google.gson.JsonObject;
 import io.etcdaws.membership.change.ChangeOutcome;
 import io.etcdaws.membership.rules.decision.Decision.ChangeMembership;
 import io.etcdaws.membership.rules.decision.DecisionReason;
@@ -32,10 +31,9 @@ public record MembershipAuditRecord(Instant at, LocalNode who, ChangeMembership 
     }
 
     /** Returns this record with members as etcd lists them, and ids as etcd logs them. */
-    public JsonObject asJson() {
+    public AuditJson asJson() {
         Intervention as = new Intervention(change().kind().toString(), change().toString(), before(), reason());
-        JsonObject json = new InterventionAuditRecord(at, who, as, outcome).asJson();
-        change().changedMember().ifPresent(it -> json.getAsJsonObject("change").addProperty("member", it.toString()));
-        return json;
+        return new InterventionAuditRecord(at, who, as, outcome)
+                .asJson(change().changedMember().map(String::valueOf));
     }
 }

@@ -1,6 +1,6 @@
 package io.etcdaws.membership.report;
 
-import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.Observation;
@@ -17,100 +17,113 @@ import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.Member;
-import io.etcdaws.model.tag.OperatorPause;
+import io.etcdaws.platform.Json;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 
 /** An observation as JSON, for programs that read plans and the status. */
 public final class ObservationJson {
+    private record Whole(
+            Instant at,
+            String instance,
+            String address,
+            Group group,
+            Directory dataDirectory,
+            boolean peersFilePresent,
+            List<JsonObject> peers) {}
+
+    private record Directory(
+            String content, Optional<String> member, Optional<String> cluster, Optional<String> writtenOn) {}
+
+    private record Group(
+            String name,
+            int desiredCapacity,
+            int desiredInstances,
+            Optional<String> clusterTag,
+            Optional<Pause> pause,
+            long unchangedForMillis,
+            List<GroupInstance> instances) {}
+
+    private record Pause(String by, Instant until, String reason) {}
+
+    private record GroupInstance(
+            String id,
+            Optional<String> address,
+            Optional<String> lifecycleState,
+            String state,
+            String zone,
+            boolean expected) {}
+
+    private record Peer(String address, String state, String detail) {}
+
+    private record Cluster(String cluster, List<MemberJson> members) {
+        static Cluster of(ClusterId id, List<Member> members) {
+            return new Cluster(id.toString(), MemberJson.of(members));
+        }
+    }
+
+    private record Service(String version, String clusterVersion, boolean healthy) {}
+
     private ObservationJson() {}
 
-    public static JsonObject of(Observation observation, Instant at) {
-        JsonObject json = new JsonObject();
-        json.addProperty("at", at.toString());
-        json.addProperty("instance", observation.self().id().value());
-        json.addProperty("address", observation.self().address().host());
-        json.add("group", group(observation));
-        json.add("dataDirectory", dataDirectory(observation.dataDirectory()));
-        json.addProperty("peersFilePresent", observation.peersFilePresent());
-        JsonArray peers = new JsonArray();
-        observation.peers().entrySet().stream()
-                .sorted(Map.Entry.comparingByKey())
-                .forEach(peer -> peers.add(peer(peer.getKey(), peer.getValue())));
-        json.add("peers", peers);
-        return json;
+    public static JsonElement of(Observation observation, Instant at) {
+        return Json.tree(new Whole(
+                at,
+                observation.self().id().value(),
+                observation.self().address().host(),
+                group(observation),
+                dataDirectory(observation.dataDirectory()),
+                observation.peersFilePresent(),
+                observation.peers().entrySet().stream()
+                        .sorted(Map.Entry.comparingByKey())
+                        .map(peer -> peer(peer.getKey(), peer.getValue()))
+                        .toList()));
     }
 
-    private static JsonObject dataDirectory(DataDirectory directory) {
-        JsonObject json = new JsonObject();
-        json.addProperty("content", directory.content().name().toLowerCase(Locale.ROOT));
-        directory.identity().ifPresent(identity -> {
-            json.addProperty("member", identity.member().toString());
-            json.addProperty("cluster", identity.cluster().toString());
-        });
-        directory.writtenOn().ifPresent(instance -> json.addProperty("writtenOn", instance.value()));
-        return json;
+    private static Directory dataDirectory(DataDirectory directory) {
+        return new Directory(
+                directory.content().name().toLowerCase(Locale.ROOT),
+                directory.identity().map(it -> it.member().toString()),
+                directory.identity().map(it -> it.cluster().toString()),
+                directory.writtenOn().map(it -> it.value()));
     }
 
-    private static JsonObject group(Observation observation) {
+    private static Group group(Observation observation) {
         ScalingGroup group = observation.group();
-        JsonObject json = new JsonObject();
-        json.addProperty("name", group.name());
-        json.addProperty("desiredCapacity", group.desiredCapacity());
-        json.addProperty("desiredInstances", group.desiredInstances());
-        group.clusterTag().ifPresent(tag -> json.addProperty("clusterTag", tag.toString()));
-        observation.pause().ifPresent(pause -> json.add("pause", pause(pause)));
-        json.addProperty(
-                "unchangedForMillis",
-                observation.history().stability().lasting().toMillis());
-        JsonArray instances = new JsonArray();
-        group.instances().forEach(instance -> instances.add(instance(instance)));
-        json.add("instances", instances);
-        return json;
+        return new Group(
+                group.name(),
+                group.desiredCapacity(),
+                group.desiredInstances(),
+                group.clusterTag().map(String::valueOf),
+                observation.pause().map(it -> new Pause(it.by(), it.until(), it.reason())),
+                observation.history().stability().lasting().toMillis(),
+                group.instances().stream().map(ObservationJson::instance).toList());
     }
 
-    private static JsonObject pause(OperatorPause pause) {
-        JsonObject json = new JsonObject();
-        json.addProperty("by", pause.by());
-        json.addProperty("until", pause.until().toString());
-        json.addProperty("reason", pause.reason());
-        return json;
-    }
-
-    private static JsonObject instance(Instance instance) {
-        JsonObject json = new JsonObject();
-        json.addProperty("id", instance.id().value());
-        instance.address().ifPresent(address -> json.addProperty("address", address.host()));
-        instance.lifecycle().ifPresent(state -> json.addProperty("lifecycleState", state.apiName()));
-        json.addProperty("state", ObservationText.name(instance.state()));
-        json.addProperty("zone", instance.zone());
-        json.addProperty("expected", instance.expected());
-        return json;
+    private static GroupInstance instance(Instance instance) {
+        return new GroupInstance(
+                instance.id().value(),
+                instance.address().map(HostAddress::host),
+                instance.lifecycle().map(it -> it.apiName()),
+                ObservationText.name(instance.state()),
+                instance.zone(),
+                instance.expected());
     }
 
     private static JsonObject peer(HostAddress address, PeerState state) {
-        JsonObject json = new JsonObject();
-        json.addProperty("address", address.host());
-        json.addProperty("state", state.kind().inJson());
-        json.addProperty("detail", state.describe());
-        switch (state) {
-            case Serving serving -> {
-                addCluster(json, serving.cluster(), serving.members());
-                json.addProperty("version", serving.versions().server());
-                json.addProperty("clusterVersion", serving.clusterVersion());
-                json.addProperty("healthy", serving.healthy());
-            }
-            case Forming(var cluster, var members) -> addCluster(json, cluster, members);
-            case HoldsData(var cluster, var members, var _) -> addCluster(json, cluster, members);
-            case NotServing _, Silent _, Rejected _ -> {}
-        }
-        return json;
-    }
-
-    private static void addCluster(JsonObject json, ClusterId cluster, List<Member> members) {
-        json.addProperty("cluster", cluster.toString());
-        json.add("members", MembersJson.of(members));
+        Peer peer = new Peer(address.host(), state.kind().inJson(), state.describe());
+        return switch (state) {
+            case Serving serving ->
+                Json.merged(
+                        peer,
+                        Cluster.of(serving.cluster(), serving.members()),
+                        new Service(serving.versions().server(), serving.clusterVersion(), serving.healthy()));
+            case Forming(var cluster, var members) -> Json.merged(peer, Cluster.of(cluster, members));
+            case HoldsData(var cluster, var members, var _) -> Json.merged(peer, Cluster.of(cluster, members));
+            case NotServing _, Silent _, Rejected _ -> Json.merged(peer);
+        };
     }
 }

@@ -1,6 +1,6 @@
 package io.etcdaws.membership.report;
 
-import com.google.gson.JsonObject;
+import com.google.gson.JsonElement;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Decision.WritePeersFile;
 import io.etcdaws.model.Observation;
@@ -13,6 +13,7 @@ import io.etcdaws.platform.etcd.options.PeersFileSettings;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Optional;
 import java.util.StringJoiner;
 
 /** Formats the output of {@code plan}. {@code unknown} lists what only periodic mode knows, and may make it decide differently. */
@@ -22,6 +23,10 @@ public record PlanReport(
         Instant observedAt,
         List<String> unknown,
         PeersFileSettings peersFile) {
+    private record Plan(JsonElement decision, List<String> unknown, JsonElement observation) {}
+
+    private record PlannedFile(String peersFile, Optional<String> content, Optional<String> contentProblem) {}
+
     public CommandReport report() {
         return CommandReport.of(text(), json());
     }
@@ -58,24 +63,20 @@ public record PlanReport(
         }
     }
 
-    private JsonObject json() {
-        JsonObject decided = DecisionJson.of(decision);
-        addPeersFile(decided);
-        JsonObject report = new JsonObject();
-        report.add("decision", decided);
-        report.add("unknown", Json.tree(unknown));
-        report.add("observation", ObservationJson.of(observation, observedAt));
-        return report;
+    private Plan json() {
+        JsonElement decided = decision instanceof WritePeersFile write
+                ? Json.merged(DecisionJson.of(decision), fileOf(write))
+                : DecisionJson.of(decision);
+        return new Plan(decided, unknown, ObservationJson.of(observation, observedAt));
     }
 
-    private void addPeersFile(JsonObject decided) {
-        if (decision instanceof WritePeersFile write) {
-            decided.addProperty("peersFile", peersFile.path().toString());
-            try {
-                decided.addProperty("content", PeersFileContent.of(write.content(), peersFile));
-            } catch (InvalidPeersFileValueException e) {
-                decided.addProperty("contentProblem", e.getMessage());
-            }
+    private PlannedFile fileOf(WritePeersFile write) {
+        String path = peersFile.path().toString();
+        try {
+            return new PlannedFile(
+                    path, Optional.of(PeersFileContent.of(write.content(), peersFile)), Optional.empty());
+        } catch (InvalidPeersFileValueException e) {
+            return new PlannedFile(path, Optional.empty(), Optional.ofNullable(e.getMessage()));
         }
     }
 }

@@ -7,6 +7,7 @@ import io.etcdaws.backup.rules.undo.EtcdKey;
 import io.etcdaws.backup.rules.undo.KeyHistoryEntry;
 import io.etcdaws.backup.rules.undo.TerminalEscaper;
 import io.etcdaws.backup.undo.KeyDifference;
+import io.etcdaws.platform.Json;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -27,7 +28,7 @@ final class KeysInJsonTest {
 
     @Test
     void undoDoesTheSame() {
-        JsonObject json = UndoReport.group(1, Stream.of(new KeyDifference.Listed(KEY, VALUE, VALUE)))
+        JsonObject json = Json.merged(UndoReport.group(1, Stream.of(new KeyDifference.Listed(KEY, VALUE, VALUE))))
                 .getAsJsonArray("keys")
                 .get(0)
                 .getAsJsonObject();

@@ -16,7 +16,7 @@ import io.etcdaws.membership.observe.GroupScanner.Depth;
 import io.etcdaws.membership.observe.GroupScanner.LookUp;
 import io.etcdaws.membership.observe.GroupScanner.LookedUp;
 import io.etcdaws.membership.peersfile.OnChangeCommandRunner;
-import io.etcdaws.membership.report.MembersJson;
+import io.etcdaws.membership.report.MemberJson;
 import io.etcdaws.membership.report.MembershipAuditRecord;
 import io.etcdaws.membership.rules.ConditionDetector;
 import io.etcdaws.membership.rules.comparison.MemberDataComparison;
@@ -71,7 +71,9 @@ class PeriodicReconcilerTest extends PeriodicFixture {
         MembershipAuditRecord audit = audits.get(0);
         assertEquals("2027", audit.at().toString().substring(0, 4));
         assertEquals(List.of(A, B, C), audit.before());
-        assertEquals(MembersJson.of(List.of(A, B)), audit.asJson().get("after"));
+        assertEquals(
+                List.of(A.id().toString(), B.id().toString()),
+                audit.asJson().after().stream().map(MemberJson::id).toList());
         assertEquals(SELF, audit.who());
     }
 

@@ -1,9 +1,6 @@
 package io.etcdaws.backup.restore.ports;
 
-import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
-import com.google.gson.JsonParser;
-import com.google.gson.JsonPrimitive;
 import io.etcdaws.backup.restore.rules.NodeLogin;
 import io.etcdaws.backup.snapshot.SnapshotConfirmer;
 import io.etcdaws.membership.ClusterAccess;
@@ -16,6 +13,7 @@ import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.etcd.DatabaseQuota;
 import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.MemberId;
+import io.etcdaws.platform.Json;
 import io.etcdaws.platform.config.ConfigurationException;
 import io.etcdaws.platform.config.EnvironmentFile;
 import io.etcdaws.platform.etcd.EtcdException;
@@ -36,6 +34,7 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -71,10 +70,8 @@ record EtcdRestorePeers(ClusterAccess cluster, HttpEtcdClient client) implements
         try {
             String claims = new String(
                     Base64.getUrlDecoder().decode(token.replaceFirst(".*[.](.*)[.].*", "$1")), StandardCharsets.UTF_8);
-            return JsonParser.parseString(claims) instanceof JsonObject json
-                            && json.get("username") instanceof JsonPrimitive user
-                    ? user.getAsString()
-                    : "root";
+            record Claims(@Nullable String username) {}
+            return Objects.requireNonNullElse(Json.read(claims, Claims.class).username(), "root");
         } catch (IllegalArgumentException | JsonParseException _) {
             return "root"; // etcd refuses such a token for any user.
         }

@@ -94,6 +94,18 @@ record EtcdJson(JsonObject fields) {
         return this;
     }
 
+    /** Puts a list with one element. */
+    EtcdJson putOnly(String field, EtcdJson element) {
+        fields.add(field, new JsonArray());
+        array(field).add(element.fields());
+        return this;
+    }
+
+    EtcdJson put(String field, long value) {
+        fields.addProperty(field, value);
+        return this;
+    }
+
     EtcdJson put(PeerUrl only) {
         fields.add("peerURLs", new JsonArray());
         array("peerURLs").add(only.text());

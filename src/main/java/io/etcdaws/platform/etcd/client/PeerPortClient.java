@@ -104,7 +104,7 @@ record PeerPortClient(TimedRequestSequence requests, String baseUrl, Set<Cluster
     }
 
     private CompletionStage<HttpReply> askForHash(long revision) {
-        EtcdJson question = EtcdJson.parse("{\"revision\":" + revision + "}");
+        EtcdJson question = new EtcdJson().put("revision", revision);
         return send(question.asBodyOf(HttpRequest.GET("/members/hashkv")));
     }
 

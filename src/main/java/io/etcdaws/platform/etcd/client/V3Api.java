@@ -47,23 +47,6 @@ record V3Api(TimedRequestSequence requests, String baseUrl, String grpcUrl, Dial
 
     private static final String CORRUPT = "CORRUPT";
 
-    /** With the key, its value and a lease. */
-    private static final String PUT_IF_ABSENT = """
-            {
-              "compare": [{"key": "%1$s", "target": "CREATE", "result": "EQUAL", "create_revision": "0"}],
-              "success": [{"request_put": {"key": "%1$s", "value": "%2$s", "lease": "%3$s"}}],
-              "failure": [{"request_range": {"key": "%1$s"}}]
-            }
-            """;
-
-    /** It has no condition, so it never takes the branch that deletes. See {@link EtcdErrorClassifier#needsTransaction}. */
-    private static final String READ_THROUGH_LOG = """
-            {
-              "success": [{"request_range": {"key": "%s", "range_end": "%s"}}],
-              "failure": [{"request_delete_range": {"key": "%s"}}]
-            }
-            """;
-
     /** The member answers this without a quorum. */
     @Override
     public CompletionStage<MemberStatus> status() {
@@ -172,7 +155,7 @@ record V3Api(TimedRequestSequence requests, String baseUrl, String grpcUrl, Dial
 
     /** Reads the revision through a quorum. etcd refuses a token for its revision only after the quorum has answered. */
     CompletionStage<ChangeSource.Confirmed> confirmed() {
-        return call("/kv/range", new EtcdJson().put("key", base64(EtcdClient.LOCK_KEY)))
+        return call("/kv/range", key(EtcdClient.LOCK_KEY))
                 .thenApply(reply -> reply.readJson(answer -> new ChangeSource.Confirmed(
                         ClusterId.parseDecimal(answer.object("header").text("cluster_id")),
                         answer.object("header").unsigned("revision"))))
@@ -183,7 +166,7 @@ record V3Api(TimedRequestSequence requests, String baseUrl, String grpcUrl, Dial
 
     /** Whether authentication is switched on. */
     CompletionStage<Boolean> requiresLogin() {
-        EtcdJson anyKey = new EtcdJson().put("key", base64(EtcdClient.LOCK_KEY)).put("serializable", true);
+        EtcdJson anyKey = key(EtcdClient.LOCK_KEY).put("serializable", true);
         // In etcd 3.4, the gateway's own certificate names a user, who lacks the permission.
         return gateway()
                 .postAnonymously("/kv/range", anyKey)
@@ -207,18 +190,20 @@ record V3Api(TimedRequestSequence requests, String baseUrl, String grpcUrl, Dial
     }
 
     CompletionStage<List<String>> keys(String prefix) {
-        String first = base64(prefix);
-        String end = base64(prefix + Character.MAX_VALUE);
-        EtcdJson range = new EtcdJson().put("key", first).put("range_end", end).put("serializable", true);
+        EtcdJson range = rangeOf(prefix).put("serializable", true);
         return call("/kv/range", range)
                 .thenApply(reply -> reply.readJson(answer -> keysIn(Stream.of(answer))))
                 .exceptionallyCompose(failure -> EtcdErrorClassifier.needsTransaction(failure)
-                        ? keysThroughLog(first, end)
+                        ? keysThroughLog(prefix)
                         : CompletableFuture.failedFuture(failure));
     }
 
-    private CompletionStage<List<String>> keysThroughLog(String first, String end) {
-        return call("/kv/txn", EtcdJson.parse(READ_THROUGH_LOG.formatted(first, end, base64(EtcdClient.LOCK_KEY))))
+    /** The transaction has no condition, so it never takes the branch that deletes. See {@link EtcdErrorClassifier#needsTransaction}. */
+    private CompletionStage<List<String>> keysThroughLog(String prefix) {
+        EtcdJson transaction = new EtcdJson()
+                .putOnly("success", new EtcdJson().put("request_range", rangeOf(prefix)))
+                .putOnly("failure", new EtcdJson().put("request_delete_range", key(EtcdClient.LOCK_KEY)));
+        return call("/kv/txn", transaction)
                 .thenApply(reply -> reply.readJson(
                         answer -> keysIn(answer.objects("responses").map(it -> it.object("response_range")))));
     }
@@ -230,11 +215,11 @@ record V3Api(TimedRequestSequence requests, String baseUrl, String grpcUrl, Dial
     }
 
     CompletionStage<Void> put(String key, String value) {
-        return run("/kv/put", new EtcdJson().put("key", base64(key)).put("value", base64(value)));
+        return run("/kv/put", key(key).putBytes("value", value));
     }
 
     CompletionStage<Void> delete(String key) {
-        return run("/kv/deleterange", new EtcdJson().put("key", base64(key)));
+        return run("/kv/deleterange", key(key));
     }
 
     CompletionStage<Set<MemberId>> corruptMembers() {
@@ -270,8 +255,16 @@ record V3Api(TimedRequestSequence requests, String baseUrl, String grpcUrl, Dial
 
     private CompletionStage<LockAttempt> putUnderLease(String holder, String lease) {
         Lock lock = new Lock(PeerState.Api.V3, lease);
-        String transaction = PUT_IF_ABSENT.formatted(base64(EtcdClient.LOCK_KEY), base64(holder), lease);
-        CompletionStage<LockAttempt> put = call("/kv/txn", EtcdJson.parse(transaction))
+        EtcdJson isAbsent = key(EtcdClient.LOCK_KEY)
+                .put("target", "CREATE")
+                .put("result", "EQUAL")
+                .put("create_revision", "0");
+        EtcdJson entry = key(EtcdClient.LOCK_KEY).putBytes("value", holder).put("lease", lease);
+        EtcdJson transaction = new EtcdJson()
+                .putOnly("compare", isAbsent)
+                .putOnly("success", new EtcdJson().put("request_put", entry))
+                .putOnly("failure", new EtcdJson().put("request_range", key(EtcdClient.LOCK_KEY)));
+        CompletionStage<LockAttempt> put = call("/kv/txn", transaction)
                 .thenApply(reply -> reply.json().isTrue("succeeded")
                         ? LockAttempt.takenBy(holder, lock)
                         : LockAttempt.heldBy(reply.readJson(V3Api::holderIn)));
@@ -315,7 +308,11 @@ record V3Api(TimedRequestSequence requests, String baseUrl, String grpcUrl, Dial
         return new AuthenticatedGateway(requests, baseUrl, dialect.prefix());
     }
 
-    private static String base64(String text) {
-        return Base64.getEncoder().encodeToString(text.getBytes(UTF_8));
+    private static EtcdJson key(String key) {
+        return new EtcdJson().putBytes("key", key);
+    }
+
+    private static EtcdJson rangeOf(String prefix) {
+        return key(prefix).putBytes("range_end", prefix + Character.MAX_VALUE);
     }
 }
