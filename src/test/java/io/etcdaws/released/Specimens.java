@@ -1,5 +1,6 @@
 package io.etcdaws.released;
 
+import io.etcdaws.model.read.ReadResult;
 import static io.etcdaws.Samples.M0;
 import static java.util.Map.entry;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
@@ -62,6 +63,7 @@ public final class Specimens {
 
     private static final Map<Type, Function<Object, Object>> CONTAINERS = Map.of(
             Optional.class, Optional::of,
+            ReadResult.class, ReadResult.Known::new,
             List.class, element -> List.of(element),
             Set.class, element -> Set.of(element));
 
