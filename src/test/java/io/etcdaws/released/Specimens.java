@@ -1,6 +1,5 @@
 package io.etcdaws.released;
 
-import io.etcdaws.model.read.ReadResult;
 import static io.etcdaws.Samples.M0;
 import static java.util.Map.entry;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
@@ -12,6 +11,7 @@ import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.InitialCluster;
 import io.etcdaws.model.etcd.PeerUrl;
+import io.etcdaws.model.read.ReadResult;
 import io.etcdaws.model.time.MonotonicTime;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.ParameterizedType;
@@ -62,10 +62,14 @@ public final class Specimens {
             entry(InitialCluster.Entry.class, List.of(new InitialCluster.Entry(TEXT, URL))));
 
     private static final Map<Type, Function<Object, Object>> CONTAINERS = Map.of(
-            Optional.class, Optional::of,
-            ReadResult.class, ReadResult.Known::new,
-            List.class, element -> List.of(element),
-            Set.class, element -> Set.of(element));
+            Optional.class,
+            Optional::of,
+            ReadResult.class,
+            ReadResult.Known::new,
+            List.class,
+            element -> List.of(element),
+            Set.class,
+            element -> Set.of(element));
 
     private Specimens() {}
 

@@ -1,7 +1,5 @@
 package io.etcdaws.backup.commands;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonObject;
 import io.etcdaws.backup.namespace.KubernetesObjectDecoder;
 import io.etcdaws.backup.rules.deletion.ChangeTimestamp;
 import io.etcdaws.backup.rules.deletion.DeletionEvent;
@@ -13,11 +11,14 @@ import io.etcdaws.backup.rules.undo.NamespaceKeys;
 import io.etcdaws.backup.rules.undo.TerminalEscaper;
 import io.etcdaws.backup.undo.KeyHistory;
 import io.etcdaws.model.advice.Fix;
+import io.etcdaws.platform.Json;
 import io.etcdaws.platform.cli.CommandReport;
 import io.etcdaws.platform.etcd.KeyChange;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -30,10 +31,25 @@ final class HistoryReport implements KeyHistory.Listener {
     /** A JSON document is built in memory. */
     private static final int MOST_JSON_CHARACTERS = 1_000_000;
 
+    record Change(
+            long revision,
+            long lastRevision,
+            Optional<String> at,
+            Optional<String> key,
+            Optional<String> prefix,
+            long written,
+            long deleted,
+            Optional<String> value) {}
+
+    private record Deletion(long revision, long lastRevision, long deleted, String wayBack, boolean exact) {}
+
+    private record History(
+            List<Change> changes, List<String> notes, boolean truncated, Optional<Deletion> largestDeletion) {}
+
     private final DeletionEventGrouper grouper;
     private final Optional<Consumer<String>> lines;
-    private final JsonArray changes = new JsonArray();
-    private final JsonArray notes = new JsonArray();
+    private final List<Change> changes = new ArrayList<>();
+    private final List<String> notes = new ArrayList<>();
     private long characters;
     private long count;
 
@@ -51,8 +67,8 @@ final class HistoryReport implements KeyHistory.Listener {
                     .accept(String.format(
                             Locale.ROOT, "%-24s  revision %d  %s", time, entry.revision(), entry.describe()));
         } else if (characters < MOST_JSON_CHARACTERS) {
-            JsonObject json = json(entry);
-            characters += json.toString().length();
+            Change json = json(entry);
+            characters += Json.line(json).length();
             changes.add(json);
         }
     }
@@ -72,20 +88,17 @@ final class HistoryReport implements KeyHistory.Listener {
         }
     }
 
-    static JsonObject json(KeyHistoryEntry entry) {
-        JsonObject json = new JsonObject();
-        json.addProperty("revision", entry.revision());
-        json.addProperty("lastRevision", entry.lastRevision());
-        entry.at().ifPresent(at -> json.addProperty("at", TIME.format(at)));
-        json.addProperty(
-                entry.keys() == 1 ? "key" : "prefix",
-                TerminalEscaper.inAscii(entry.key().toString()));
-        json.addProperty("written", entry.written());
-        json.addProperty("deleted", entry.deleted());
-        entry.value()
-                .flatMap(KeyHistoryEntry.Value::text)
-                .ifPresent(text -> json.addProperty("value", TerminalEscaper.inAscii(text)));
-        return json;
+    static Change json(KeyHistoryEntry entry) {
+        Optional<String> name = Optional.of(TerminalEscaper.inAscii(entry.key().toString()));
+        return new Change(
+                entry.revision(),
+                entry.lastRevision(),
+                entry.at().map(TIME::format),
+                name.filter(_ -> entry.keys() == 1),
+                name.filter(_ -> entry.keys() != 1),
+                entry.written(),
+                entry.deleted(),
+                entry.value().flatMap(KeyHistoryEntry.Value::text).map(TerminalEscaper::inAscii));
     }
 
     @Override
@@ -95,24 +108,19 @@ final class HistoryReport implements KeyHistory.Listener {
     }
 
     CommandReport end() {
-        JsonObject json = new JsonObject();
-        json.add("changes", changes);
-        json.add("notes", notes);
-        json.addProperty("truncated", changes.size() < count);
         Optional<DeletionEventGrouper.Advice> advice = grouper.end();
-        advice.ifPresent(it -> json.add("largestDeletion", toJson(it)));
+        History json = new History(changes, notes, changes.size() < count, advice.map(HistoryReport::toJson));
         return CommandReport.of(
                 advice.map(HistoryReport::describe).orElse(count == 0 ? "found no change of these keys" : ""), json);
     }
 
-    private static JsonObject toJson(DeletionEventGrouper.Advice advice) {
-        JsonObject json = new JsonObject();
-        json.addProperty("revision", advice.deletion().firstRevision());
-        json.addProperty("lastRevision", advice.deletion().lastRevision());
-        json.addProperty("deleted", advice.deletion().count());
-        json.addProperty("wayBack", TerminalEscaper.inAscii(advice.command().line()));
-        json.addProperty("exact", advice.isExact());
-        return json;
+    private static Deletion toJson(DeletionEventGrouper.Advice advice) {
+        return new Deletion(
+                advice.deletion().firstRevision(),
+                advice.deletion().lastRevision(),
+                advice.deletion().count(),
+                TerminalEscaper.inAscii(advice.command().line()),
+                advice.isExact());
     }
 
     private static String describe(DeletionEventGrouper.Advice advice) {

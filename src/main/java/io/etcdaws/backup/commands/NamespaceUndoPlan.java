@@ -38,6 +38,18 @@ record NamespaceUndoPlan(NamespaceDifference difference, KeySpace etcd) implemen
     private static final int MOST_IN_TEXT = 20;
     private static final int MOST_IN_JSON = 1000;
 
+    private record Plan(
+            String namespace,
+            long revision,
+            String source,
+            Map<String, Long> kinds,
+            List<Omitted> staysAway,
+            int existing,
+            List<String> notReverted,
+            List<String> warnings) {}
+
+    private record Outcome(List<String> didNotStay, String garbageCollector) {}
+
     /** Objects that stay away for one reason. */
     private record Omitted(String reason, String explanation, Map<String, Long> kinds, List<String> objects) {}
 
@@ -70,15 +82,15 @@ record NamespaceUndoPlan(NamespaceDifference difference, KeySpace etcd) implemen
         }
         difference.warningsOfPlan().forEach(it -> lines.add("Warning: " + it));
 
-        JsonObject json = new JsonObject();
-        json.addProperty("namespace", past.namespace().name());
-        json.addProperty("revision", past.revision());
-        json.addProperty("source", past.source());
-        json.add("kinds", Json.tree(kinds));
-        json.add("staysAway", Json.tree(omitted));
-        json.addProperty("existing", plan.existing().size());
-        json.add("notReverted", Json.tree(forJson(difference.changed())));
-        json.add("warnings", Json.tree(difference.warningsOfPlan()));
+        Plan json = new Plan(
+                past.namespace().name(),
+                past.revision(),
+                past.source(),
+                kinds,
+                omitted,
+                plan.existing().size(),
+                forJson(difference.changed()),
+                difference.warningsOfPlan());
         return CommandReport.of(lines, json);
     }
 
@@ -156,13 +168,12 @@ record NamespaceUndoPlan(NamespaceDifference difference, KeySpace etcd) implemen
     private CommandReport result(NamespaceUndo.Result result) {
         SortedMap<ObjectWriteFailure, List<KubernetesObject>> lost = result.lost();
         NamespaceObjectSelection plan = difference.plan();
-        JsonObject json = describe().json().getAsJsonObject();
         List<KubernetesObjectKey> keys = lost.values().stream()
                 .flatMap(List::stream)
                 .map(KubernetesObject::key)
                 .toList();
-        json.add("didNotStay", Json.tree(forJson(keys)));
-        json.addProperty("garbageCollector", ObservationText.name(result.collector()));
+        JsonObject json =
+                Json.merged(describe().json(), new Outcome(forJson(keys), ObservationText.name(result.collector())));
         List<String> lines = new ArrayList<>();
         if (!lost.isEmpty()) {
             lost.forEach((failure, objects) -> {

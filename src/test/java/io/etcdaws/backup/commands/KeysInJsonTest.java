@@ -21,8 +21,8 @@ final class KeysInJsonTest {
 
     @Test
     void historyEscapesEachByteBeyondAscii() {
-        JsonObject json = HistoryReport.json(
-                KeyHistoryEntry.ofWrite(2, Optional.empty(), KEY, new KeyHistoryEntry.Value(true, 6, false, VALUE)));
+        JsonObject json = Json.merged(HistoryReport.json(
+                KeyHistoryEntry.ofWrite(2, Optional.empty(), KEY, new KeyHistoryEntry.Value(true, 6, false, VALUE))));
         assertEscaped(json, "value");
     }
 
