@@ -68,8 +68,8 @@ public record SecondClusterRules(Identity own, Observation observation) {
                         ? doubtDefaultIds(facts, Need.PEERS_IF_POSSIBLE)
                         : facts.require(Need.PEERS, "the group's tag names another cluster than that of this data");
             case Absent() -> doubtUntagged(own, facts, Need.PEERS_IF_POSSIBLE);
-            // Only the tag shows that the data is not from a restore by hand. After a failed start, the round asks for
-            // it.
+            // Only the tag shows that the data is not from a restore by hand.
+            // After a failed start, the round asks for it.
             case Unreadable<?> _ ->
                 doubtUntagged(own, facts, facts.earlier().failed() ? Need.PEERS_IF_POSSIBLE : Need.TAG_PATIENTLY);
         };

@@ -55,15 +55,13 @@ public final class ForcedStartRules {
         Optional<Decision.Refuse> evicts = clusterOfData(facts)
                 .filter(_ -> !runsHere)
                 .flatMap(cluster -> refuseEviction(start, cluster, facts.peers()));
-        if (evicts.isPresent() || facts.hasAsked(StartFacts.Stage.PEERS)) {
-            return StartVerdict.of(evicts.or(() -> refuseAsNoted(start, facts.data())));
-        }
-        boolean asksListed = facts.data().identity().isPresent()
-                && facts.earlier().listsOthers()
-                && !facts.hasAsked(StartFacts.Stage.LISTED_MEMBERS);
-        return facts.require(
-                asksListed ? Need.LISTED_MEMBERS : Need.PEERS_IF_POSSIBLE,
-                "a start with this value of ETCD_FORCE_NEW_CLUSTER could harm the other members");
+        boolean canAskListed =
+                facts.data().identity().isPresent() && facts.earlier().listsOthers();
+        String why = "a start with this value of ETCD_FORCE_NEW_CLUSTER could harm the other members";
+        return StartVerdict.of(evicts)
+                .then(() -> canAskListed ? facts.require(Need.LISTED_MEMBERS, why) : StartVerdict.allows())
+                .then(() -> facts.require(Need.PEERS_IF_POSSIBLE, why))
+                .then(() -> StartVerdict.of(refuseAsNoted(start, facts.data())));
     }
 
     /** Holds the start back while the noted option may only be out of sight. Each round reads its place again. */
