@@ -25,7 +25,7 @@ final class Purity extends ArchCondition<JavaClass> {
             java.lang.(IllegalArgumentException|IllegalStateException|IncompatibleClassChangeError|MatchException)[.].*
             java.lang.Class[.](cast|isInstance)[(].*
             java.net.InetAddress[.](ofLiteral|getHostAddress)[(].*
-            java.net.URI[.](create|getScheme|getHost|getPort)[(].*
+            java.net.URI[.](create|getScheme|getHost|getPort|getRawAuthority)[(].*
             java.nio.ByteBuffer[.].*
             java.nio.charset.StandardCharsets[.].*
             java.security.MessageDigest[.](getInstance|digest)[(].*

@@ -2,13 +2,13 @@ package io.etcdaws.backup.store;
 
 import io.etcdaws.platform.aws.AwsSettings;
 import io.etcdaws.platform.config.S3Encryption;
+import io.etcdaws.platform.http.HttpDate;
 import io.etcdaws.platform.os.Threads;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
 import java.nio.file.NoSuchFileException;
 import java.time.Instant;
-import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -178,7 +178,7 @@ public final class S3Store implements SnapshotStore {
         S3Upload.abort(bucket, key, upload.uploadId());
         return upload.sdkHttpResponse()
                 .firstMatchingHeader("Date")
-                .map(time -> Instant.from(DateTimeFormatter.RFC_1123_DATE_TIME.parse(time)))
+                .flatMap(HttpDate::parse)
                 .orElseGet(Threads::wallClock);
     }
 

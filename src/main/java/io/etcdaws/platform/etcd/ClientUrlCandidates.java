@@ -33,7 +33,8 @@ public final class ClientUrlCandidates {
     }
 
     private static String onThePortOf(EtcdEndpoint other, HostAddress host) {
-        URI url = URI.create(other.clientUrl());
-        return url.getScheme() + "://" + host.inUrl() + ":" + url.getPort();
+        String url = other.clientUrl();
+        return PeerUrl.of(URI.create(url).getScheme(), host, PeerUrl.parse(url).port())
+                .text();
     }
 }

@@ -162,6 +162,15 @@ class S3StoreTest {
         }
     }
 
+    @Test
+    void aTrialWriteNeedsNoValidDate() throws IOException {
+        String upload = "<InitiateMultipartUploadResult><UploadId>u</UploadId></InitiateMultipartUploadResult>";
+        faultsOf("Create").add(_ -> ScriptedServer.http(200, XML, upload, "Date: today"));
+        Instant before = Instant.now();
+
+        assertFalse(store.tryToWrite().isBefore(before));
+    }
+
     private void cancelDuring(String hanging, String operation) {
         CompletableFuture<Request> arrived = new CompletableFuture<>();
         faultsOf(hanging).add(request -> {

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.etcdaws.membership.rules.Lines;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Peer URLs keep etcd's spelling, and are compared by host. */
@@ -18,6 +19,18 @@ class PeerUrlTest {
         assertEquals("https://[FD00:0::1]:2380", url.text());
         assertEquals(HostAddress.parse("fd00::1"), url.host());
         assertEquals(2380, url.port());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "http://etcd_1:2380, etcd_1, etcd_1",
+        "http://Etcd.example.:2380, etcd.example, Etcd.example.",
+        "https://[FD00::1]:2380, fd00:0:0:0:0:0:0:1, FD00::1"
+    })
+    void readsEachHostThatEtcdAccepts(String text, String host, String spelled) {
+        PeerUrl url = PeerUrl.parse(text);
+        assertEquals(new PeerUrl(text, new HostAddress(host), 2380), url);
+        assertEquals(spelled, url.hostAsSpelled());
     }
 
     @Test
@@ -47,6 +60,7 @@ class PeerUrlTest {
                 "http://:2380",
                 "unix://etcd",
                 "http://a b:1",
+                "http://fd00::1:2380",
                 "http://10.0.0.1:0",
                 "http://10.0.0.1:99999"
             })

@@ -93,6 +93,26 @@ class AwsGroupSourceTest extends AwsApiFixture {
     }
 
     @Test
+    void valuesThatItDoesNotNeedChangeNothing() {
+        ScalingGroup usual = get(scan());
+        String unknown = element("NewThing/member/Depth", "+Inf");
+        String ofGroup = unknown + element("SuspendedProcesses/member/ProcessName", "NewProcess");
+        String tags = PEERS + tag("empty", "") + element("member/Key", "without-value") + tag("owner", "{[&lt;,=");
+        String listed = element("member", placement(2, "InService"), unknown, element("WeightedCapacity", "NaN"));
+        groupsAre(group("etcd", 2, tags, inService(1), listed).replace("<Tags>", ofGroup + "<Tags>"));
+        String ofInstance = unknown
+                + element("privateIpAddress", "10.0.0.2")
+                + element("instanceType", "z99.new")
+                + element("architecture", "new")
+                + element("dnsName", "no name")
+                + element("reason", "User initiated (2026-13-45 03:12:09 GMT)")
+                + element("networkInterfaceSet/item/status", "new");
+        instancesAre(running(1), instance(2, "running", ofInstance));
+
+        assertEquals(usual, get(scan()));
+    }
+
+    @Test
     void asksOnlyForWhatItNeedsAndSignsIt() {
         get(scan());
         assertEquals("i-00000001", calls(SELF).get(0).get("InstanceIds.member.1"));

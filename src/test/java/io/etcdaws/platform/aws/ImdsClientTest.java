@@ -39,7 +39,8 @@ class ImdsClientTest extends HttpFixture {
     private static final String REBALANCE = "/latest/meta-data/events/recommendations/rebalance";
     private static final String GOOD = """
             {"accountId": "1", "instanceId": "i-0598c7d356eba48d7", "privateIp": "10.1.2.3",
-             "region": "eu-west-1", "availabilityZone": "eu-west-1b", "marketplaceProductCodes": null}
+             "region": "eu-west-1", "availabilityZone": "eu-west-1b", "marketplaceProductCodes": null,
+             "pendingTime": "soon", "billingProducts": [[], {}], "newNumber": 1e999}
             """;
     private static final LocalNode NODE = new LocalNode(
             new InstanceId("i-0598c7d356eba48d7"), HostAddress.parse("10.1.2.3"), "eu-west-1", "eu-west-1b");

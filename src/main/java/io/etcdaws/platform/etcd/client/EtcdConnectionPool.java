@@ -1,8 +1,8 @@
 package io.etcdaws.platform.etcd.client;
 
+import io.etcdaws.model.etcd.PeerUrl;
 import io.etcdaws.platform.etcd.credentials.Credentials;
 import io.etcdaws.platform.etcd.credentials.Credentials.Port;
-import java.net.URI;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
@@ -61,9 +61,9 @@ final class EtcdConnectionPool {
     }
 
     OutgoingConnectionBuilder builderFor(Port kind, String baseUrl, ClientTransport transport) {
-        URI url = URI.create(baseUrl);
-        return builder.toHost(url.getHost().replaceAll("[\\[\\]]", ""))
-                .toPort(url.getPort())
+        PeerUrl url = PeerUrl.parse(baseUrl);
+        return builder.toHost(url.hostAsSpelled())
+                .toPort(url.port())
                 .withCustomHttpsConnectionContext(
                         ConnectionContext.httpsClient((host, port) -> credentials.engineFor(kind, host, port)))
                 .withClientConnectionSettings(settings.withTransport(transport));

@@ -3,15 +3,16 @@ package io.etcdaws.platform.etcd.client;
 import io.etcdaws.model.PeerDetails;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.model.etcd.WalFsyncStatistics;
+import io.etcdaws.platform.http.HttpDate;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.format.DateTimeFormatter;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -28,6 +29,8 @@ public record MemberMetrics(Map<String, Double> values, Optional<Instant> at) {
     private static final Duration LONGEST_BETWEEN_COMPACTIONS = Duration.ofHours(25);
     private static final String QUOTA = "etcd_server_quota_backend_bytes";
     private static final String WRITES = "etcd_disk_wal_fsync_duration_seconds_bucket{le=\"";
+
+    private static final Pattern FINITE_SAMPLE = Pattern.compile("(.+) (-?\\d+(?:\\.\\d+)?(?:[eE][-+]?\\d+)?)");
 
     private static final Pattern CONNECTED = Pattern.compile("etcd_network_active_peers\\{.*Remote=\"([0-9a-f]+)\"}");
 
@@ -48,14 +51,16 @@ public record MemberMetrics(Map<String, Double> values, Optional<Instant> at) {
                 : line.startsWith("etcd_") || line.startsWith(STARTED);
     }
 
+    /** Leaves out each line without a finite number. For example, etcd 3.7 reports a sum of {@code +Inf} after a client has asked a watch for its progress. */
     static MemberMetrics of(HttpReply reply) {
         Map<String, Double> values = new HashMap<>();
-        reply.body().lines().filter(MemberMetrics::isNeeded).forEach(line -> {
-            int end = line.lastIndexOf(' ');
-            values.put(line.substring(0, end), Double.valueOf(line.substring(end + 1)));
-        });
-        return new MemberMetrics(
-                values, reply.date().map(date -> Instant.from(DateTimeFormatter.RFC_1123_DATE_TIME.parse(date))));
+        reply.body()
+                .lines()
+                .filter(MemberMetrics::isNeeded)
+                .map(FINITE_SAMPLE::matcher)
+                .filter(Matcher::matches)
+                .forEach(sample -> values.put(sample.group(1), Double.valueOf(sample.group(2))));
+        return new MemberMetrics(values, reply.date().flatMap(HttpDate::parse));
     }
 
     /** How large the database may become, in bytes; empty if there is no limit, or none is reported. */
