@@ -32,7 +32,7 @@ class ClusterCapabilitiesIT extends SharedGroupTest {
 
     @Override
     public LiveGroup make() {
-        LabGroup group = new LabGroup(3, directory, Etcd.CURRENT);
+        LabGroup group = new LabGroup(3, directory, Etcd.CURRENT).withOrdinaryClients();
         Certificates certificates = Certificates.create(directory, group);
         return new LiveGroup(group, node -> {
             certificates.protect(node);

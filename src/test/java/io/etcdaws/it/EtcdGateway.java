@@ -97,7 +97,8 @@ public final class EtcdGateway {
                 .join()
                 .body()
                 .filter(line -> line.startsWith(prefix))
-                .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' '))));
+                .mapToDouble(line ->
+                        Double.parseDouble(line.substring(line.lastIndexOf(' ')).replace("Inf", "Infinity")));
     }
 
     /** Gets a page of a node's management endpoint. */

@@ -14,8 +14,10 @@ import java.time.InstantSource;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -36,6 +38,7 @@ public final class LabGroup {
     private final Etcd version;
     private final List<String> etcdFlags;
     private final List<LabNode> nodes = new CopyOnWriteArrayList<>();
+    private Optional<OrdinaryClients> clients = Optional.empty();
 
     /** Creates a group with as many running instances as desired, and without lifecycle hooks. It never scales by itself. */
     public LabGroup(int desired, Path directory, Etcd version, String... etcdFlags) {
@@ -56,8 +59,28 @@ public final class LabGroup {
         if (emulatedGroup.subnet().hasIpv6()) {
             node.listenAtIpv6(instance.ipv6Address());
         }
+        if (clients.isPresent()) {
+            node.notifyingOften();
+        }
         nodes.add(node);
         return node;
+    }
+
+    /** Gives the group {@link OrdinaryClients}, which need no login. */
+    public LabGroup withOrdinaryClients() {
+        return withOrdinaryClients(node -> List.of("--endpoints=" + node.labUrl()));
+    }
+
+    /** The same with other options of etcdctl. */
+    public LabGroup withOrdinaryClients(Function<LabNode, List<String>> options) {
+        nodes.forEach(LabNode::notifyingOften);
+        clients = Optional.of(new OrdinaryClients(this::nodes, options));
+        return this;
+    }
+
+    /** Waits until the ordinary clients have worked, if the group has them. */
+    public void awaitClients() {
+        clients.ifPresent(OrdinaryClients::awaitAll);
     }
 
     /** Gives all instances, also later ones, an IPv6 address at which their etcd listens. etcd-aws is not told. Requires root. */
@@ -158,6 +181,7 @@ public final class LabGroup {
         nodes.forEach(node -> node.writePeersFile(newClusterFile(node, nodes)));
         nodes.forEach(LabNode::startEtcd);
         awaitHealthy(nodes);
+        awaitClients();
         return this;
     }
 
@@ -212,5 +236,6 @@ public final class LabGroup {
 
     void close() {
         nodes.forEach(LabNode::close);
+        clients.ifPresent(OrdinaryClients::close);
     }
 }

@@ -48,6 +48,7 @@ public final class LabNode {
     private List<String> namespace = List.of();
     private List<String> asGroup = List.of();
     private List<String> etcdPrefix = List.of();
+    private volatile boolean notifiesOften;
     private int runs;
     private final ControlledServices machine;
 
@@ -157,6 +158,11 @@ public final class LabNode {
     public LabNode withLabPort(boolean open) {
         hasLabPort = open;
         return this;
+    }
+
+    /** Makes etcd send progress notifications every two seconds, and not every ten minutes. */
+    void notifyingOften() {
+        notifiesOften = true;
     }
 
     /** Configures the data directory, so that etcd-aws can recognize it as empty. */
@@ -316,7 +322,13 @@ public final class LabNode {
                 concat(namespace, asGroup),
                 concat(program, serviceArguments),
                 NodeServices.PROGRAM_LOG,
-                concat(etcdPrefix, etcdCommand()));
+                concat(concat(etcdPrefix, progressNotifications()), etcdCommand()));
+    }
+
+    /** A variable, because a release that does not know it only warns. */
+    private List<String> progressNotifications() {
+        String prefix = version.compareTo(Etcd.V3_6) < 0 ? "ETCD_EXPERIMENTAL" : "ETCD";
+        return notifiesOften ? List.of("env", prefix + "_WATCH_PROGRESS_NOTIFY_INTERVAL=2s") : List.of();
     }
 
     private static List<String> concat(List<String> first, List<String> second) {

@@ -63,6 +63,7 @@ public final class LiveGroup {
     public LiveGroup formed() {
         group.nodes().forEach(this::switchOn);
         awaitConverged();
+        group.awaitClients();
         return this;
     }
 

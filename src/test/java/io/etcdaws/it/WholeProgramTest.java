@@ -19,15 +19,23 @@ import java.util.stream.Stream;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Base class for tests of the whole program. Each test has its own group. */
+/** Base class for tests of the whole program. Each test has its own group. That of a {@link Capability} has {@link OrdinaryClients}. */
 public abstract class WholeProgramTest {
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     public Path directory = Path.of("unset");
 
     private final List<Runnable> cleanUps = new ArrayList<>();
+    private boolean showsCapability;
+
+    @BeforeEach
+    void readTags(TestInfo test) {
+        showsCapability = test.getTags().contains("capability");
+    }
 
     /** A group of that many instances; the only one in its AWS. */
     public LabGroup groupOf(int desired) {
@@ -37,7 +45,7 @@ public abstract class WholeProgramTest {
     public LabGroup groupOf(int desired, Etcd version, String... etcdFlags) {
         LabGroup group = new LabGroup(desired, directory, version, etcdFlags);
         cleanUps.add(group::close);
-        return group;
+        return showsCapability ? group.withOrdinaryClients() : group;
     }
 
     public LiveGroup live(LabGroup group) {

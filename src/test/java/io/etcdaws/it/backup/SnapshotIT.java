@@ -12,6 +12,7 @@ import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.it.Capability;
 import io.etcdaws.it.EtcdGateway;
+import io.etcdaws.it.KeyClient;
 import io.etcdaws.it.LabGroup;
 import io.etcdaws.it.LabNode;
 import io.etcdaws.it.S3Server;
@@ -67,11 +68,12 @@ class SnapshotIT extends WholeProgramTest {
         for (int key = 0; key < 25; key++) {
             assertTrue(EtcdGateway.put(node, "key " + key, random(key, MEGABYTE), Duration.ofSeconds(10)));
         }
+        long revision = KeyClient.revisionIn(new KeyClient(node).call("maintenance/status", "{}"));
 
         String id = node.run("snapshot", "save").succeeded().replaceAll("^saved | .*\n$", "");
 
         String listed = node.run("snapshot", "list").succeeded();
-        assertTrue(listed.startsWith(id + "  revision 26 at least, "), listed);
+        assertTrue(listed.startsWith(id + "  revision " + revision + " at least, "), listed);
         String verified = node.run("snapshot", "verify").succeeded();
         assertTrue(verified.contains("has the same keys as the cluster"), verified);
 

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** One story in each {@link SetUp}. A client writes all the time, and periodic mode is never restarted. */
+/** One story in each {@link SetUp}. A client writes all the time beside the ordinary clients, and periodic mode is never restarted. */
 @Tag("life")
 class ClusterLifeIT extends WholeProgramTest {
     /** A suite names its line of the set-ups. Without that, all of them run. */
@@ -44,11 +44,13 @@ class ClusterLifeIT extends WholeProgramTest {
     void aClusterKeepsItsPromisesForItsWholeLife(SetUp setUp) throws IOException {
         LabGroup group = groupOf(3);
         Installation installation = new Installation(setUp, group, directory);
+        group.withOrdinaryClients(installation::optionsOfEtcdctl);
         LiveGroup live = live(group, node -> installation.configure(withAutomaticRecovery(node)));
         live.withoutInvariants();
         live.enableHooks();
         group.nodes().forEach(live::switchOn);
         awaitMembers(live, installation);
+        group.awaitClients();
 
         try (Application application = new Application(live::running, installation.turnLoginOn(group.node(0)))) {
             Story story = new Story(live, installation, application);

@@ -38,7 +38,7 @@ final class Installation {
     private final Path directory;
 
     /** The options of etcdctl that log in, once authentication is on. */
-    private List<String> password = List.of();
+    private volatile List<String> password = List.of();
 
     Installation(SetUp setUp, LabGroup group, Path directory) throws IOException {
         this.setUp = setUp;
@@ -144,18 +144,23 @@ final class Installation {
 
     /** Runs etcdctl as an administrator, at the member's real client URL. */
     Processes.Result etcdctl(LabNode member, String... arguments) {
-        List<String> command =
-                new ArrayList<>(List.of(Etcd.CURRENT.binary("etcdctl"), "--endpoints=" + member.clientUrl()));
-        if (setUp.login() == Login.CERTIFICATES) {
-            command.addAll(GeneratedCertificates.ofAdministrator(member));
-        } else if (setUp.tls() != Tls.NONE) {
-            Path files = authority("clients");
-            command.addAll(List.of(
-                    "--cacert=" + files + "/ca.pem", "--cert=" + files + "/node.pem", "--key=" + files + "/node.key"));
-        }
-        command.addAll(password);
+        List<String> command = new ArrayList<>(List.of(Etcd.CURRENT.binary("etcdctl")));
+        command.addAll(optionsOfEtcdctl(member));
         command.addAll(List.of(arguments));
         return Processes.start(member.directory(), "etcdctl-" + System.nanoTime(), Map.of(), command)
                 .await(LabNode.LIMIT);
+    }
+
+    List<String> optionsOfEtcdctl(LabNode member) {
+        List<String> options = new ArrayList<>(List.of("--endpoints=" + member.clientUrl()));
+        if (setUp.login() == Login.CERTIFICATES) {
+            options.addAll(GeneratedCertificates.ofAdministrator(member));
+        } else if (setUp.tls() != Tls.NONE) {
+            Path files = authority("clients");
+            options.addAll(List.of(
+                    "--cacert=" + files + "/ca.pem", "--cert=" + files + "/node.pem", "--key=" + files + "/node.key"));
+        }
+        options.addAll(password);
+        return options;
     }
 }

@@ -44,7 +44,8 @@ class FaultIT extends SharedGroupTest {
 
     @Override
     public LiveGroup make() {
-        LabGroup group = new LabGroup(number("SOAK_NODES", 3 + new Random(SEED).nextInt(3)), directory, Etcd.CURRENT);
+        LabGroup group = new LabGroup(number("SOAK_NODES", 3 + new Random(SEED).nextInt(3)), directory, Etcd.CURRENT)
+                .withOrdinaryClients();
         Certificates certificates = Certificates.create(directory, group);
         LiveGroup live = new LiveGroup(
                 group, node -> certificates.protect(node.behindFirewall().with("ETCD_AWS_LOG_LEVEL", "info")));
