@@ -168,6 +168,7 @@ public record ActorAssembly(
                         client,
                         self.id() + " at " + self.address(),
                         etcd.timeouts().change()),
+                client::appendToLog,
                 etcd.api() == EtcdSettings.ApiChoice.V2
                         ? Optional.empty()
                         : Optional.of(

@@ -103,6 +103,7 @@ final class DecisionExecutor extends AbstractBehavior<DecisionExecutor.Command> 
     private final ReconcilerPorts ports;
     private final LocalDataActions data;
     private final PauseConfirmer pauses;
+    private final StalledMemberWaker stalledMembers;
     private final ActorRef<PeersFileWriter.Command> writer;
     private final Optional<ActorRef<OnChangeCommandRunner.Command>> changeCommand;
     private final ActorRef<PromotionDataChecker.Command> promotionChecker;
@@ -134,6 +135,7 @@ final class DecisionExecutor extends AbstractBehavior<DecisionExecutor.Command> 
         this.ports = ports;
         this.data = new LocalDataActions(ports);
         this.pauses = new PauseConfirmer(ports, actuators.group());
+        this.stalledMembers = new StalledMemberWaker(ports, actuators.appendToLog());
         this.hookKeeper = hookKeeper;
         this.writer = context.spawn(actuators.writer(), "peers-file-writer", actuators.writerDispatcher());
         this.changeCommand = actuators.changeCommand().map(runner -> context.spawn(runner, "change-command-runner"));
@@ -178,6 +180,7 @@ final class DecisionExecutor extends AbstractBehavior<DecisionExecutor.Command> 
     private Behavior<Command> onObserved(Observed observed) {
         promotionChecker.tell(new PromotionDataChecker.Observed(observed.seen()));
         pauses.observed(observed.seen());
+        stalledMembers.observed(observed.seen());
 
         return this;
     }
@@ -350,7 +353,10 @@ final class DecisionExecutor extends AbstractBehavior<DecisionExecutor.Command> 
         }
         return isTooLateToForm(task)
                 ? observeAgain(task)
-                : replyLater(task.replyTo(), data.allowStart(task.facts(), result));
+                : replyLater(
+                        task.replyTo(),
+                        data.allowStart(task.facts(), result)
+                                .thenCombine(stalledMembers.finished(), (outcome, _) -> outcome));
     }
 
     private ActionOutcome settle(PlaceFile task, String result) {

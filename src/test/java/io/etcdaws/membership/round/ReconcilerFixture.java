@@ -209,6 +209,7 @@ abstract class ReconcilerFixture {
                 Props.empty(),
                 withChangeCommand ? Optional.of(playedBy(changeCommand)) : Optional.empty(),
                 self -> playedBy(changer),
+                _ -> CompletableFuture.completedFuture(null),
                 comparer,
                 groupActions,
                 snapshots);

@@ -66,6 +66,7 @@ public final class EtcdModel {
     private record Uncommitted(Entry entry, Proposal proposal) {}
 
     static final long CONNECTED_AFTER = 5_000;
+    private static final int MOST_UNAPPLIED_ENTRIES = 5_000;
     private static final long LOSS_NOTICED_AFTER = 1_000;
     private static final long TICK = 300;
     private static final long SLOW_TICK = 1_500;
@@ -254,6 +255,14 @@ public final class EtcdModel {
         return proposal.applied;
     }
 
+    /** Makes a leader's log longer by many entries that change nothing. One entry stands for all of them. */
+    public void lengthenLog(SimulatedEtcd leader, int entries) {
+        Entry last = Objects.requireNonNull(leader.disk.last, "a leader without a log");
+        leader.disk.last = new Entry(last, last.index() + entries, leader.disk.term, last.state());
+        replicate(leader);
+        wake();
+    }
+
     private boolean forward(Proposal proposal) {
         Optional<SimulatedEtcd> found = knownLeader(proposal.via);
         found.ifPresent(leader -> {
@@ -315,6 +324,7 @@ public final class EtcdModel {
             follower.disk.wrongValues = leader.disk.wrongValues;
             // A member closes its connections when it applies a snapshot.
             follower.snapshotsReceived++;
+            follower.stalledAt = committed.index() > MOST_UNAPPLIED_ENTRIES ? committed : null;
             leader.disconnects.merge(follower.self(), 1, Integer::sum);
         }
         follower.disk.last = last;
@@ -461,6 +471,9 @@ public final class EtcdModel {
     /** A member that has caught up publishes its name and client URL through the log, and then serves clients. */
     private void publish(SimulatedEtcd process, SimulatedEtcd leader) {
         if (process.ready || process.own().isEmpty() || !Objects.equals(process.disk.last, leader.disk.last)) {
+            return;
+        }
+        if (Objects.equals(process.stalledAt, process.disk.committed)) {
             return;
         }
         UnaryOperator<ClusterState> publish = state -> state.published(process.self(), process.name, process.address());

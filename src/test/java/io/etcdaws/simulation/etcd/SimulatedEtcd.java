@@ -41,6 +41,10 @@ public final class SimulatedEtcd {
 
     int snapshotsReceived;
 
+    /** The end of the long snapshot that it has received. Like etcd since 3.6, it cannot publish itself until it has applied a later entry. */
+    @Nullable
+    Entry stalledAt;
+
     /** Completes when it has applied more of the log, or has ended. */
     CompletableFuture<Boolean> progress = new CompletableFuture<>();
 

@@ -154,6 +154,11 @@ class EtcdPort implements EtcdClient {
         return ask(via, member -> world.api.unlock(member, lock, until));
     }
 
+    CompletionStage<Void> appendToLog(EtcdEndpoint via) {
+        world.note(program.machine.id.value(), "adds an entry to the log");
+        return ask(via, member -> world.api.write(member, keys -> keys)).thenRun(() -> {});
+    }
+
     long answeredUntil() {
         return world.time.now() + Program.CHANGE_TIMEOUT.toMillis();
     }

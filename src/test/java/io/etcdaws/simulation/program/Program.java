@@ -256,6 +256,7 @@ public final class Program {
                 Props.empty(),
                 Optional.empty(),
                 self -> MembershipChanger.create(etcd, self.id() + " at " + self.address(), CHANGE_TIMEOUT),
+                etcd::appendToLog,
                 Optional.of(this::compare),
                 aws,
                 jobPorts.lastSnapshots());

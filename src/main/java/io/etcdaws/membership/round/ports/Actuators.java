@@ -7,6 +7,7 @@ import io.etcdaws.membership.rules.comparison.MemberDataComparison;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.aws.LocalNode;
+import io.etcdaws.model.etcd.EtcdEndpoint;
 import io.etcdaws.platform.aws.GroupActions;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -21,6 +22,7 @@ import org.apache.pekko.actor.typed.Props;
  * @param writerDispatcher where the writer of the peers file runs, because it blocks
  * @param changeCommand runs the operator's command after the peers file has changed, if there is one
  * @param changer makes the actor that changes the membership for this node
+ * @param appendToLog adds an entry that changes nothing to etcd's log, through a voter
  * @param comparer compares the members before a new vote, and blocks; empty if only the v2 API may be used
  * @param snapshots empty if snapshots have no location
  */
@@ -29,6 +31,7 @@ public record Actuators(
         Props writerDispatcher,
         Optional<Behavior<OnChangeCommandRunner.Command>> changeCommand,
         Function<LocalNode, Behavior<MembershipChanger.Command>> changer,
+        Function<EtcdEndpoint, CompletionStage<Void>> appendToLog,
         Optional<BiFunction<Observation, ClusterView, MemberDataComparison>> comparer,
         GroupActions group,
         Optional<SnapshotSaver> snapshots) {

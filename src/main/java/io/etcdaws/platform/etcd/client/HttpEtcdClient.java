@@ -344,6 +344,11 @@ public final class HttpEtcdClient implements MaintenanceClient {
         return call(via, api -> v3(api, via).endNoSpace());
     }
 
+    /** Adds an entry to the log by listing the alarms. That changes no key and no revision, and also works with a full database. */
+    public CompletionStage<Void> appendToLog(EtcdEndpoint via) {
+        return corruptMembers(via).thenRun(() -> {});
+    }
+
     /** Fails if the member does not offer the v2 API. */
     public CompletionStage<Boolean> hasV2Keys(EtcdEndpoint of) {
         return read(of, api -> new V2Api(api.requests(), api.baseUrl(), api.dialect()).hasKeys());
