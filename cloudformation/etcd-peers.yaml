@@ -643,6 +643,20 @@ Resources:
               StringLike:
                 kms:ViaService: s3.*
                 kms:EncryptionContext:aws:s3:arn: [!Sub 'arn:${AWS::Partition}:s3:::${SnapshotBucket}', !Sub 'arn:${AWS::Partition}:s3:::${SnapshotBucket}/*']
+  # SnapshotPolicy names the bucket, and so gets a new key only after the bucket demands it. The bucket waits for this policy.
+  SnapshotKeyPolicy:
+    Type: AWS::IAM::RolePolicy
+    Condition: HasBucket
+    Properties:
+      RoleName: !Ref NodeRole
+      PolicyName: snapshot-key
+      PolicyDocument:
+        Version: '2012-10-17'
+        Statement:
+          - Sid: EncryptSnapshots
+            Effect: Allow
+            Action: [kms:GenerateDataKey, kms:Decrypt]
+            Resource: !If [HasSnapshotKey, !Ref SnapshotKmsKey, !GetAtt SnapshotKey.Arn]
   # The added slashes keep Fn::Select from failing on an empty URL.
   RestorePolicy:
     Type: AWS::IAM::RolePolicy
@@ -797,6 +811,7 @@ Resources:
     # It also stays in a rollback, which would fail on a bucket with a snapshot.
     DeletionPolicy: Retain
     UpdateReplacePolicy: Retain
+    DependsOn: SnapshotKeyPolicy
     Properties:
       PublicAccessBlockConfiguration:
         BlockPublicAcls: true
@@ -902,7 +917,8 @@ Resources:
             Action: [s3:ReplicateObject, s3:ReplicateDelete, s3:ReplicateTags]
             Resource: !Sub 'arn:${AWS::Partition}:s3:::${CopyBucket}/*'
           - { Effect: Allow, Action: [kms:Decrypt, kms:GenerateDataKey], Resource: !If [HasSnapshotKey, !Ref SnapshotKmsKey, !GetAtt SnapshotKey.Arn] }
-          - !If [HasCopyKey, { Effect: Allow, Action: [kms:Encrypt, kms:GenerateDataKey], Resource: !Ref CopyKmsKey }, !Ref 'AWS::NoValue']
+          # A replica keeps the bucket key setting of its source, and S3 decrypts a bucket key to check it.
+          - !If [HasCopyKey, { Effect: Allow, Action: [kms:Encrypt, kms:GenerateDataKey, kms:Decrypt], Resource: !Ref CopyKmsKey }, !Ref 'AWS::NoValue']
 
   # --- Machines
   LaunchTemplate:

@@ -54,6 +54,15 @@ class EarlierKeyTest(unittest.TestCase):
         for key in ("", f"{KEY}2"):
             self.assertEqual([only_files_of(PSEUDO["SnapshotBucket"])], conditions_to_decrypt(members(SnapshotKmsKey=key).statements(), KEY))
 
+    def test_membersMayUploadAtEachMomentOfAnUpdateThatChangesTheKey(self) -> None:
+        for key, arn in (("", PSEUDO["SnapshotKey.Arn"]), (KEY, KEY)):
+            stack = members(SnapshotKmsKey=key)
+            needs, policies = Graph(stack.template).needs(stack), stack.of_type("AWS::IAM::RolePolicy")
+            allowing = {name for name, each in policies.items() if {"kms:GenerateDataKey", "kms:Decrypt"} <= actions(each["PolicyDocument"]["Statement"], arn)}
+            # One policy has the new key before the bucket does, and another keeps the old key until then.
+            self.assertEqual({"<NodeRole>"}, {policies[name]["RoleName"] for name in allowing & needs["SnapshotBucket"]})
+            self.assertEqual({"<NodeRole>"}, {policies[name]["RoleName"] for name in allowing if "SnapshotBucket" in needs[name]})
+
 
 class ZoneTest(unittest.TestCase):
     def zones_on_the_way(self, network: Rendering, subnet: str) -> set[str]:
@@ -149,6 +158,7 @@ class CopyTest(unittest.TestCase):
         self.assertEqual({"SseKmsEncryptedObjects": {"Status": "Enabled"}}, self.rule["SourceSelectionCriteria"])
         self.assertEqual({"ReplicaKmsKeyID": COPY_KEY}, self.rule["Destination"]["EncryptionConfiguration"])
         self.assertEqual({"kms:Decrypt", "kms:GenerateDataKey"}, actions(self.role, KEY))
+        self.assertEqual({"kms:Encrypt", "kms:GenerateDataKey", "kms:Decrypt"}, actions(self.role, COPY_KEY))
         by_default = members(CopyBucket="copy", CopyKmsKey=COPY_KEY)
         self.assertEqual({"kms:Decrypt", "kms:GenerateDataKey"}, actions(properties(by_default, "CopyTargetPolicy")["PolicyDocument"]["Statement"], PSEUDO["SnapshotKey.Arn"]))
         self.assertEqual([], self.source.refusals() + by_default.refusals())

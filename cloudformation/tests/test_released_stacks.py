@@ -59,6 +59,7 @@ VARIANTS = [
     {"AlarmEmail": "a@example.com"},
     {"Settings": "ETCD_LOG_LEVEL=warn", "AutomaticRecovery": "yes"},
     {"CopyBucket": "copy"},
+    {"CopyBucket": "copy", "CopyKmsKey": KEY},
     {"RestoreFrom": "s3://old/etcd"},
 ]
 REQUIRED = {"TemplatesUrl": "https://example.com/t"}

@@ -8,8 +8,8 @@ readonly ALARM_DELAY_SECONDS=120
 readonly DELIVERY_SECONDS=60 POLL_COMMAND_SECONDS=60
 command_seconds=600
 
-from_stack() { # Output|Parameter KEY
-    aws cloudformation describe-stacks --stack-name "$name" --query "Stacks[0].$1s[?$1Key=='$2'].$1Value" --output text
+from_stack() { # Output|Parameter KEY [STACK]
+    aws cloudformation describe-stacks --stack-name "${3:-$name}" --query "Stacks[0].$1s[?$1Key=='$2'].$1Value" --output text
 }
 
 instances_in() { # GROUP: prints id and state of each
@@ -88,6 +88,27 @@ check_writes() {
 check_cluster() { # [FORMER INSTANCES]
     await_healthy_members "${1:-}"
     check_writes
+}
+
+replication_of() { aws s3api head-object --bucket "$1" --key "$2" --query ReplicationStatus --output text; } # BUCKET FILE
+
+# Sets snapshot to the newest one. S3 copies only new files, and a new rule takes minutes to apply, so this saves another one if necessary.
+has_tried_to_copy() { # BUCKET
+    local status
+    snapshot=$(aws s3api list-objects-v2 --bucket "$1" --prefix "$group/" --output json \
+        --query "sort_by(Contents[?ends_with(Key, '.db.gz')], &LastModified)[-1].Key" | tr -d '"') || return 1
+    status=$(replication_of "$1" "$snapshot") || return 1
+    echo "$snapshot: $status"
+    if [[ $status == None ]]; then on "${members%% *}" "etcd-aws snapshot save"; fi
+    [[ $status == COMPLETE* || $status == FAILED ]]
+}
+
+check_copy() { # BUCKET COPY FILE
+    [[ $(replication_of "$1" "$3") == COMPLETE* ]] || fail "S3 has failed to copy $3. Look for a denied call of the stack's CopyRole in CloudTrail"
+    aws s3 cp --only-show-errors "s3://$1/$3" "$work/original"
+    aws s3 cp --only-show-errors "s3://$2/$3" "$work/copied" || fail "the copy of $3 cannot be read"
+    cmp "$work/original" "$work/copied" || fail "the copy of $3 differs"
+    echo "the copy has $3"
 }
 
 # A new alarm has no state until its warm-up ends.

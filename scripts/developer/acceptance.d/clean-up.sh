@@ -24,8 +24,8 @@ log_groups() { aws logs describe-log-groups --log-group-name-prefix "/etcd-aws/$
 # A key that waits for its deletion costs nothing.
 keys() {
     local found key
-    found=$(aws resourcegroupstaggingapi get-resources --resource-type-filters kms:key --tag-filters Key=etcd-aws:cluster --output text \
-        --query "ResourceTagMappingList[?Tags[?Key == 'etcd-aws:cluster' && starts_with(Value, '$name-')]].[ResourceARN]") || return 1
+    found=$(aws resourcegroupstaggingapi get-resources --resource-type-filters kms:key --output text \
+        --query "ResourceTagMappingList[?Tags[?(Key == 'etcd-aws:cluster' || Key == 'etcd-aws:copy-of') && starts_with(Value, '$name-')]].[ResourceARN]") || return 1
     for key in $found; do
         aws kms describe-key --key-id "$key" --query "[KeyMetadata][?KeyState != 'PendingDeletion'].[KeyId]" --output text || return 1
     done
@@ -64,20 +64,21 @@ show_what_is_left() {
     return 1
 }
 
-destroy_stack() {
+destroy_stack() { # STACK
     local found instances
     while found=$(stacks) && [[ $found =~ UPDATE[A-Z_]*_IN_PROGRESS ]]; do
         echo "waiting for CloudFormation, which deletes no stack during an update"
         sleep 60
     done
-    [[ -n $found ]] || return 0
+    grep -q "^$1[[:space:]]" <<<"$found" || return 0
     instances=$(running_instances) || true
     # The ids release each member that cannot save its last snapshot. It would wait for hours.
-    "$root/scripts/destroy" "$name" --snapshot-taken < <(echo "$name" && yes "$instances" 2>/dev/null)
+    "$root/scripts/destroy" "$1" --snapshot-taken < <(echo "$1" && yes "$instances" 2>/dev/null)
 }
 
 # One request deletes up to 1,000 versions. A run writes a few thousand.
 delete_backups() { # BUCKET
+    aws s3api delete-bucket-policy --bucket "$1" || return 1 # that of a copy lets nobody delete versions
     for _ in {1..50}; do
         aws s3api list-object-versions --bucket "$1" --no-paginate --output json \
             --query '{Objects: [Versions, DeleteMarkers][].{Key: Key, VersionId: VersionId}}' >"$work/versions.json" || return 1
@@ -90,7 +91,7 @@ delete_backups() { # BUCKET
 # Goes on after each failure. show_what_is_left has the result.
 clean_up() {
     local each
-    destroy_stack || true
+    for each in "$name" "$name-copy"; do destroy_stack "$each" || true; done
     for each in $(buckets); do
         if [[ $each == "$name"-* ]]; then delete_backups "$each" || true; else delete_bucket "$each"; fi
     done

@@ -9,6 +9,7 @@ readonly TITLES=(
     "terminate a member in EC2"
     "update the stack, which replaces all members"
     "terminate all members, and restore latest"
+    "copy the backup to a second bucket"
     "destroy the stack, and create a new one from its backup"
     "delete everything"
 )
@@ -73,7 +74,22 @@ step_6() {
     check_writes
 }
 
+# The copy is in the same region, so that the clean-up finds it. S3 needs the same permissions there.
 step_7() {
+    local copy=$name-copy bucket copy_bucket snapshot
+    bucket=$(from_stack Output SnapshotLocation)
+    bucket=${bucket#s3://}
+    "$root/scripts/deploy" stack "$copy" "$root/cloudformation/backup-copy.yaml" --yes \
+        --parameter "SourceBucket=$bucket" --parameter WithKmsKey=yes --parameter AlarmEmail=none
+    copy_bucket=$(from_stack Output CopyBucket "$copy")
+    "$root/scripts/deploy" stack "$name" "$root/cloudformation/quickstart.yaml" --yes \
+        --parameter "CopyBucket=$copy_bucket" --parameter "CopyKmsKey=$(from_stack Output CopyKmsKey "$copy")"
+    await "S3 has tried to copy a snapshot" has_tried_to_copy "$bucket"
+    check_copy "$bucket" "$copy_bucket" "$snapshot"
+    check_cluster
+}
+
+step_8() {
     local backup
     written=$(client stop)
     "$root/scripts/destroy" "$name" <<<"$name" | tee -i "$work/destroyed" || fail "destroy has failed, or the members have saved no last snapshot"

@@ -4,6 +4,7 @@ The actions and resources follow AWS's Service Authorization Reference.
 """
 
 import json
+from collections.abc import Iterable
 from dataclasses import dataclass, field
 from fnmatch import fnmatchcase
 from typing import Any
@@ -17,6 +18,10 @@ from server import service_of
 SCOPE = f"us-east-1:{ACCOUNT}"
 
 
+def matches(name: str, patterns: str | list[str]) -> bool:
+    return any(fnmatchcase(name, each) for each in ([patterns] if isinstance(patterns, str) else patterns))
+
+
 @dataclass(frozen=True)
 class Access:
     action: str
@@ -24,18 +29,23 @@ class Access:
     context: dict[str, list[str]] = field(default_factory=dict)
 
     def is_allowed_by(self, policy: str) -> bool:
-        """For a policy that has only statements with Allow, whose actions and resources are lists."""
+        return self.is_allowed_in(json.loads(policy)["Statement"])
+
+    def is_allowed_in(self, statements: Iterable[dict[str, Any]]) -> bool:
+        """For statements that all have the effect Allow."""
         return any(
-            self.action in statement["Action"]
-            and any(fnmatchcase(self.resource, pattern) for pattern in statement["Resource"])
+            matches(self.action, statement["Action"])
+            and matches(self.resource, statement["Resource"])
             and all(self.meets(operator, *pair) for operator, pairs in statement.get("Condition", {}).items() for pair in pairs.items())
-            for statement in json.loads(policy)["Statement"]
+            for statement in statements
         )
 
     def meets(self, operator: str, key: str, wanted: Any) -> bool:
         values = self.context.get(key, [])
         if operator == "ForAllValues:StringLike":
-            return all(any(fnmatchcase(value, pattern) for pattern in wanted) for value in values)
+            return all(matches(value, wanted) for value in values)
+        if operator == "StringLike":
+            return any(matches(value, wanted) for value in values)
         return bool({"StringEquals": values == [wanted], "Null": (not values) == (wanted == "true")}[operator])
 
 

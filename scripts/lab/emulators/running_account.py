@@ -77,6 +77,7 @@ class RunningAccount(StackServer):
         self.rebooting: set[str] = set()
         self.lost_commands: dict[str, int] = {}  # with the seconds after which Systems Manager gives up
         self.deleted_buckets: dict[str, int] = {}  # with the number of listings that still show it
+        self.without_policy: set[str] = set()  # buckets
         self.agents = ThreadPoolExecutor()
         self.lock = threading.Lock()
 
@@ -84,6 +85,8 @@ class RunningAccount(StackServer):
         service, action = service_of(request).replace("monitoring", "cloudwatch"), request.headers.get("X-Amz-Target", "").rpartition(".")[2]
         with self.lock:
             self.scale()
+            if service == "s3" and self.is_kept_by_policy(request):
+                return Response("<Error><Code>AccessDenied</Code><Message>An explicit deny in the bucket's policy</Message></Error>", 403)
             if service == "s3" and "/" not in request.path.strip("/") and not request.args.keys() - {"x-id"}:
                 return self.call_for_bucket(request.path.strip("/"), request)
             if action not in ("SendCommand", "GetCommandInvocation", "DescribeAlarms", "DescribeAlarmHistory"):
@@ -96,6 +99,14 @@ class RunningAccount(StackServer):
                 return Response(json.dumps({"__type": refusal.args[0], "message": refusal.args[1]}), 400)
             assert answer.keys() <= MODELS.get_service_model(service).operation_model(action).output_shape.members.keys()
             return Response(json.dumps(answer))
+
+    def is_kept_by_policy(self, request: Request) -> bool:
+        """The policy of a copy lets nobody delete versions, and outlives its stack."""
+        bucket = request.path.strip("/")
+        if request.method == "DELETE" and "policy" in request.args:
+            self.without_policy.add(bucket)
+        copies = {each.resources["CopyBucket"]["PhysicalResourceId"] for each in self.stacks if "CopyBucketPolicy" in each.resources}
+        return "delete" in request.args and bucket in copies - self.without_policy
 
     def call_for_bucket(self, bucket: str, request: Request) -> Any:
         if request.method == "PUT" and self.deleted_buckets.pop(bucket, 0):

@@ -1,7 +1,7 @@
 """Real machines as the members of an emulated stack. Each runs the setup command of the user data, and may do only what the stack's role allows."""
 
-import fnmatch
 import re
+from collections.abc import Mapping
 from typing import Any
 from unittest import mock
 
@@ -10,8 +10,10 @@ from werkzeug import Request, Response
 
 from emulators.account_server import ACCOUNT
 from emulators.cluster import SecureCluster
+from emulators.encryption import Encryption
 from emulators.machine_image import ETCD_ARCHIVE, etcd_release
 from emulators.report_targets import SIGNALLED
+from emulators.role_policy import Access, matches
 from emulators.stack_server import Stack
 from nodes import AWS_ADDRESS, SUBNET, Machine
 from server import Aws, service_of
@@ -35,8 +37,12 @@ def s3_action(request: Request) -> str:
     return next((action for name, action in others.items() if name in query), "ListBucket")
 
 
-def matches(name: str, patterns: str | list[str]) -> bool:
-    return any(fnmatch.fnmatchcase(name, each) for each in ([patterns] if isinstance(patterns, str) else patterns))
+def needs_of_key(request: Request, encryptions: Mapping[str, Encryption]) -> list[Access]:
+    """What a request to S3 needs from KMS. The encryptions are those of the buckets."""
+    bucket, _, file = request.path.strip("/").partition("/")
+    if not file or bucket not in encryptions or request.method in ("HEAD", "DELETE"):
+        return []
+    return encryptions[bucket].to_read(file) if request.method == "GET" else encryptions[bucket].to_write(file)
 
 
 class Members(SecureCluster):
@@ -46,10 +52,11 @@ class Members(SecureCluster):
         self.signals: dict[str, str] = {}
         self.denied: list[str] = []
         self.used: set[str] = set()
+        self.encryptions: dict[str, Encryption] = {}
         self.cloud.offer(self.authorize, AWS_ADDRESS, ROLE_PORT)
 
     def authorize(self, request: Request) -> Any:
-        """Checks each action, and for S3 also the resource."""
+        """Checks each action, and for S3 also the resource and the KMS key."""
         service, resource = service_of(request).replace("monitoring", "cloudwatch"), ""
         if service == "s3":
             action, resource = s3_action(request), f"arn:aws:s3:::{request.path.strip('/')}"
@@ -60,8 +67,11 @@ class Members(SecureCluster):
         else:
             action = re.split("[./]", request.headers.get("X-Amz-Target", request.path))[-1]
         allowed = (each for each in self.statements if each["Effect"] == "Allow" and matches(f"{service}:{action}", each["Action"]))
+        lacking = [each.action for each in needs_of_key(request, self.encryptions) if not each.is_allowed_in(self.statements)] if service == "s3" else []
         if not any(not resource or matches(resource, each["Resource"]) for each in allowed):
-            self.denied.append(f"{service}:{action} {resource}")
+            lacking = [f"{service}:{action}"]
+        if lacking:
+            self.denied.append(f"{lacking[0]} {resource}")
             return Response("<Error><Code>AccessDenied</Code></Error>", 403)
         if service == "cloudformation":
             self.signals[request.form["UniqueId"]] = request.form["Status"]
@@ -72,6 +82,7 @@ class Members(SecureCluster):
         """Creates the resources that the emulated CloudFormation only lists."""
         self.group, self.bucket = stack.name, stack.resources["SnapshotBucket"]["PhysicalResourceId"]
         names = {"AWS::StackName": stack.name, "SnapshotBucket": self.bucket, "KeptLog": f"/etcd-aws/{stack.name}/id-1"}
+        names["SnapshotKey.Arn"] = f"arn:aws:kms:us-east-1:{ACCOUNT}:key/{self.bucket}"
         for secret in ("AuthoritySecret", "ClientSecret"):
             names[secret] = self.cloud.aws_cli(f"aws secretsmanager create-secret --name {stack.name}/{secret} --query ARN --output text").strip()
         with mock.patch.dict(PSEUDO, names):
@@ -79,6 +90,7 @@ class Members(SecureCluster):
         for log in rendering.of_type("AWS::Logs::LogGroup").values():
             logs_backends[ACCOUNT]["us-east-1"].create_log_group(log["LogGroupName"], {})
             logs_backends[ACCOUNT]["us-east-1"].create_log_stream(log["LogGroupName"], "audit")
+        self.encryptions[self.bucket] = Encryption.of(self.bucket, rendering.resources["SnapshotBucket"]["Properties"])
         self.statements = list(rendering.statements())
         self.setup, self.names = self.setup_of(rendering), names
 

@@ -1,7 +1,7 @@
 """AWS for the tests of deploy and destroy, which call it with the real AWS CLI.
 
 moto's stacks never take time, nest or fail. This CloudFormation does, as its API reference and user guide describe it. It deletes in the
-worst order that the dependencies allow. Of the resources of a template, it creates only buckets and instances.
+worst order that the dependencies allow. Of the resources of a template, it creates only buckets, keys and instances.
 """
 
 import dataclasses
@@ -14,9 +14,11 @@ from typing import Any
 
 from moto.kms.models import kms_backends
 from moto.s3.models import s3_backends
+from werkzeug import Request
 
 from dependencies import GROUP, STACK, Graph
 from emulators.account_server import ACCOUNT, AccountServer, Answer, Form, Refusal
+from emulators.replication import Replication
 from test_templates import PSEUDO, TEMPLATES, Rendering, Template
 
 BUCKET = "AWS::S3::Bucket"
@@ -53,6 +55,9 @@ class Stack:
         assert self.rendering
         return self.rendering.resources[name]["Properties"]
 
+    def arn_of_key(self, name: str) -> str:
+        return f"arn:aws:kms:us-east-1:{ACCOUNT}:key/{self.resources[name]['PhysicalResourceId']}"
+
 
 @dataclasses.dataclass
 class Failure:
@@ -82,6 +87,18 @@ class StackServer(AccountServer):
         self.imports: dict[str, list[str]] = {}  # the stacks that import each export
         self.stale_reads = 0  # how often DescribeStacks still shows the earlier state after a change has begun
         self.stale: list[Answer] = []
+        self.replication = Replication()
+
+    def call(self, request: Request) -> Any:
+        self.replicate()
+        return super().call(request)
+
+    def replicate(self) -> None:
+        stacks = [each for each in self.stacks if each.status != "DELETE_COMPLETE"]
+        key_policies = {each.arn_of_key("CopyKey"): each.properties("CopyKey")["KeyPolicy"]["Statement"] for each in stacks if each.rendering and each.has("CopyKey")}
+        for stack in stacks:
+            if stack.rendering and stack.has("SnapshotBucket") and "SnapshotBucket" in stack.rendering.resources:
+                self.replication.catch_up(stack.resources["SnapshotBucket"]["PhysicalResourceId"], stack.rendering, key_policies)
 
     def add_stack(self, name: str, status: str) -> Stack:
         self.stacks.append(Stack(name, f"arn:aws:cloudformation:us-east-1:{ACCOUNT}:stack/{name}/{len(self.stacks)}", status))
@@ -275,12 +292,13 @@ class StackServer(AccountServer):
         return True
 
     def resolve(self, stack: Stack, text: str) -> str:
-        """Fills in what a rendering leaves open: <Resource> and <Nested.Outputs.Name>."""
+        """Fills in what a rendering leaves open: <Resource>, <Key.Arn> and <Nested.Outputs.Name>."""
 
         def value(match: re.Match[str]) -> str:
             physical: str = stack.resources[match[1]]["PhysicalResourceId"]
             return self.stack(physical).outputs[match[2]] if match[2] else physical
 
+        text = re.sub(r"<(\w+Key)\.Arn>", lambda found: stack.arn_of_key(found[1]), text)
         return re.sub(r"<(\w+)(?:\.Outputs\.(\w+))?>", value, text)
 
     def delete(self, stack: Stack, rollback: bool = False) -> Generator[None, None, bool]:

@@ -29,7 +29,7 @@ STAND_INS = {
             [[ ! -e degraded ]] || { echo Degraded; exit 10; }
             printf 'Healthy\\n%s us-east-1a InService leader\\n' "$(<leader)" ;;
         doctor) [[ ! -e ill ]] || { echo a check has failed; exit 10; } ;;
-        snapshot) rm lost ;;
+        snapshot) if [[ $2 == save ]]; then touch saves; else rm lost; fi ;;
         *) echo "etcd-aws 1.2.3" ;;
     esac""",
     "etcdctl": """[[ ! -e lost ]] && case $1 in put) echo "$3" >"keys/$3" ;; get) cat keys/* ;; member) cat members ;; esac""",
@@ -133,6 +133,9 @@ class StandInFleet:
 
         shell = ["sh", "-c", relocated(command)]
         result = subprocess.run(shell, cwd=self.directory, env={"PATH": "/usr/bin:/bin"}, stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=PATIENCE_SECONDS)
+        with contextlib.suppress(FileNotFoundError):
+            (self.directory / "saves").unlink()
+            self.save_snapshot()
         return result.returncode, result.stdout, result.stderr
 
     def cluster(self) -> str:

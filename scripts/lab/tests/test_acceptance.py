@@ -71,7 +71,7 @@ class CommandTest(StandInTest):
 
     def assert_fails_at(self, step: int, reason: str) -> str:
         said = self.accept()
-        self.assertEqual([*[PASSED] * (step - 1), FAILED, *[NOT_RUN] * (7 - step), PASSED], self.results(), said)
+        self.assertEqual([*[PASSED] * (step - 1), FAILED, *[NOT_RUN] * (8 - step), PASSED], self.results(), said)
         self.assertRegex(self.report.read_text(), reason)
         self.assertEqual(self.of_others, self.inventory())
         return self.report.read_text()
@@ -84,8 +84,8 @@ class CommandTest(StandInTest):
     def test_aGoodRunMayLoseItsLastWritesInTheRestoreAndLeavesOnlyTheThingsOfOthers(self) -> None:
         self.fleet.before = {"loss": lambda: self.lose(max), "reboot": self.fleet.fire_alarm}
         self.stub("sleep", "(($1 < 120)) || /bin/sleep 1")  # an alarm's history has whole seconds
-        self.assertRegex(self.accept("--system", "debian-13", code=0), "(?s)step 7.*S3 still deletes an earlier bucket.*nothing is left of etcd-accept-")
-        self.assertEqual([PASSED] * 8, self.results())
+        self.assertRegex(self.accept("--system", "debian-13", code=0), "(?s)step 7.*the copy has .*step 8.*S3 still deletes an earlier bucket.*nothing is left of etcd-accept-")
+        self.assertEqual([PASSED] * 9, self.results())
         self.assertRegex(self.report.read_text(), r"(?s)debian-13, amd64.*restore latest \| passed \| \d+ s \| \d+\.\d s \| lost writes: 1,.*ami-12345678.*etcd-aws 1.2.3.*3.7.5")
         self.assertEqual([120], list(self.aws.lost_commands.values()))
         self.assertIn("/aws/service/debian/release/13/latest/amd64", self.calls.read_text())
@@ -168,14 +168,14 @@ class CommandTest(StandInTest):
         self.aws.failure = Failure("Peers/Group", "Received 1 FAILURE signal(s)")
         self.fail_calls("delete-bucket --bucket etcd-accept")
         said = self.accept()
-        self.assertEqual([FAILED, *[NOT_RUN] * 6, FAILED], self.results())
+        self.assertEqual([FAILED, *[NOT_RUN] * 7, FAILED], self.results())
         self.assertRegex(self.report.read_text(), r"Left in the account\s+~+\nbuckets: etcd-accept-\w+-peers")
         self.assertRegex(self.clean_up(said, code=1), r"this is left, and may cost money:\nbuckets: etcd-accept-\w+-peers")
 
     def test_aKeptStackIsListedAndDeletedLater(self) -> None:
         write(self.node / "ill", "")
         said = self.accept("--keep")
-        self.assertEqual([FAILED, *[NOT_RUN] * 7], self.results())
+        self.assertEqual([FAILED, *[NOT_RUN] * 8], self.results())
         self.assertRegex(said, "(?s)this is left.*stacks: etcd-accept.*running instances: i-.*buckets: .*keys: .*log groups: ")
         self.clean_up(said)
         self.assertEqual(self.of_others, self.inventory())
@@ -191,12 +191,12 @@ class CommandTest(StandInTest):
 
     def test_ctrlCDuringTheCreationCleansUp(self) -> None:
         said = self.signalled_at("create", signal.SIGINT)
-        self.assertEqual(["interrupted", *[NOT_RUN] * 6, PASSED], self.results(), said)
+        self.assertEqual(["interrupted", *[NOT_RUN] * 7, PASSED], self.results(), said)
         self.assertEqual(self.of_others, self.inventory())
 
     def test_afterKill9DuringTheUpdateOneCommandCleansUp(self) -> None:
         said = self.signalled_at("grow", signal.SIGKILL)
-        self.assertEqual([*[PASSED] * 4, "not finished", *[NOT_RUN] * 3], self.results())
+        self.assertEqual([*[PASSED] * 4, "not finished", *[NOT_RUN] * 4], self.results())
         self.assertIn("nothing is left", self.clean_up(said))
         self.assertEqual(self.of_others, self.inventory())
 
@@ -262,10 +262,14 @@ class CheckTest(StandInTest):
         self.fleet.before["loss"] = lose_an_old_write
         self.assert_fails_at(6, "these acknowledged writes are lost: 1\n")
 
+    def test_aCopyThatS3IsDenied(self) -> None:
+        self.aws.replication.forbidden = {"kms:Encrypt"}
+        self.assert_fails_at(7, r"S3 has failed to copy \S+\.db\.gz")
+
     def test_aStackThatEndsWithoutALastSnapshot(self) -> None:
         self.fleet.saves_last_snapshot = False
-        self.assert_fails_at(7, "the members have saved no last snapshot")
+        self.assert_fails_at(8, "the members have saved no last snapshot")
 
     def test_aNewStackThatLacksAWrite(self) -> None:
         self.fleet.before["restore"] = lambda: self.lose(max)
-        self.assert_fails_at(7, r"these acknowledged writes are lost: \d+\n")
+        self.assert_fails_at(8, r"these acknowledged writes are lost: \d+\n")

@@ -26,7 +26,7 @@ class AcceptanceOnMachinesTest(OperatorTest):
             self.url = self.environment["AWS_ENDPOINT_URL"] = serve(listen(account.call))
             command = [SCRIPTS / "developer/acceptance", "--java", self.java, "--report", report, "--patience", "420", "--yes"]
             code = subprocess.run(command, env=os.environ | self.environment | LAUNCHER_SETTINGS, stdin=subprocess.DEVNULL, timeout=3000).returncode
-            self.assertEqual((0, ["passed"] * 8), (code, re.findall(r"(?m)^\| \d\. [^|]+ \| ([^|]+) \|", report.read_text())), report.read_text())
+            self.assertEqual((0, ["passed"] * 9), (code, re.findall(r"(?m)^\| \d\. [^|]+ \| ([^|]+) \|", report.read_text())), report.read_text())
             print(report.read_text())
             self.assertEqual(([], [], {}), (members.denied, self.buckets(), members.cloud.machines))
             self.assertEqual([], self.client("logs").describe_log_groups()["logGroups"])

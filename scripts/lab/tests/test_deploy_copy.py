@@ -1,4 +1,4 @@
-"""Runs the commands for a copy in docs/backup/backups.md. No emulator replicates, so they end with the requests to S3."""
+"""Runs the commands for a copy in docs/backup/backups.md. The emulator replicates new files, but runs no batch job."""
 
 from typing import Any
 
@@ -22,6 +22,12 @@ class CopyCommandsTest(OperatorTest):
         variables |= {"BUCKET": "source", "COPY_REGION": "eu-west-1", "EMAIL": "a@example.com"}
         return run("env", "-C", ROOT, "bash", "-ec", commands, text="yes\n", **self.environment | variables)
 
+    def save(self, file: str) -> str | None:
+        """Returns the status of its replication."""
+        s3, bucket = self.client("s3"), self.aws.stack("etcd").resources["SnapshotBucket"]["PhysicalResourceId"]
+        s3.put_object(Bucket=bucket, Key=file, Body=b"data")
+        return s3.head_object(Bucket=bucket, Key=file).get("ReplicationStatus")
+
     def test_oneStackMakesTheBucketAndOneParameterCopiesToIt(self) -> None:
         self.deploy_stack("etcd-peers")
         create, turn_on = PAGE["Copy to another region"]
@@ -30,7 +36,10 @@ class CopyCommandsTest(OperatorTest):
         self.assertIn("a@example.com. Confirm the subscription", rest)
         self.assertEqual(["<EmailTopic>"], self.aws.stack("etcd-copy").properties("CopyLagAlarm")["AlarmActions"])
         self.report_leader("etcd", 1)
-        self.assertRegex(self.follow(turn_on, COPY_BUCKET=bucket, COPY_KEY=COPY_KEY), "(?s)Copy the existing files.*metrics of the copy.*CopyRoleArn")
+        self.assertIsNone(self.save("etcd/earlier"))
+        self.assertRegex(self.follow(turn_on, COPY_BUCKET=bucket, COPY_KEY=rest.split()[1]), "(?s)Copy the existing files.*metrics of the copy.*CopyRoleArn")
+        self.assertEqual("COMPLETED", self.save("etcd/new"), self.aws.replication.denied)
+        self.assertEqual(["etcd/new"], [each["Key"] for each in self.client("s3").list_objects_v2(Bucket=bucket)["Contents"]])
         (rule,) = self.aws.stack("etcd").properties("SnapshotBucket")["ReplicationConfiguration"]["Rules"]
         self.assertEqual(f"arn:aws:s3:::{bucket}", rule["Destination"]["Bucket"])
         self.assertRegex(run(SCRIPTS / "destroy", "etcd-copy", text="etcd-copy\n", **self.environment), f"this stays.*\n  - the bucket {bucket}")

@@ -46,7 +46,7 @@ def behaviour(stack: Rendering) -> dict[str, Any]:
     """What running nodes and clients rely on, beside the resources themselves."""
     (template,) = stack.of_type("AWS::EC2::LaunchTemplate").values()
     groups, targets = stack.of_type("AWS::EC2::SecurityGroup"), stack.of_type("AWS::ElasticLoadBalancingV2::TargetGroup")
-    beside_backups = [each for name, policy in stack.policies().items() if name != "snapshots" for each in policy["Statement"]]
+    beside_backups = [each for name, policy in stack.policies().items() if name not in ("snapshots", "snapshot-key") for each in policy["Statement"]]
     secrets = [each for each in beside_backups if re.match("secretsmanager|ssm:Get|kms", listed(each["Action"])[0])]
     return {
         "tls": tls_options(stack),
