@@ -33,6 +33,9 @@ abstract class RetryingAwsActor<M> extends AbstractBehavior<M> {
     private final RandomGenerator random;
     private final Function<Step<M>, M> asMessage;
 
+    /** Why the last call has failed for good. The rounds log that, and repeat it from time to time. */
+    private String reported = "";
+
     RetryingAwsActor(
             ActorContext<M> context,
             TimerScheduler<M> timers,
@@ -70,11 +73,14 @@ abstract class RetryingAwsActor<M> extends AbstractBehavior<M> {
     }
 
     private Behavior<M> onFailed(Call<M> call, int failures, AwsCallException last) {
-        Optional<Duration> pause =
-                call.repeated() ? AwsRetryPause.beforeRetry(settings, failures, last, random) : Optional.empty();
+        String why = String.valueOf(last.getMessage());
+        Optional<Duration> pause = call.repeated()
+                ? AwsRetryPause.beforeRetry(settings, failures, last, why.equals(reported), random)
+                : Optional.empty();
         if (pause.isPresent()) {
             timers.startSingleTimer(asMessage.apply(new Step<>(call, failures + 1, Optional.empty())), pause.get());
         } else {
+            reported = why;
             getContext().getSelf().tell(call.failed().apply(last));
         }
         return this;

@@ -24,7 +24,6 @@ import io.etcdaws.membership.rules.decision.Decision.Wait;
 import io.etcdaws.membership.rules.decision.Decision.WaitForOtherNode;
 import io.etcdaws.membership.rules.decision.Decision.WritePeersFile;
 import io.etcdaws.membership.rules.decision.Decision.WriteTag;
-import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.membership.rules.start.StartFacts;
 import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.Observation;
@@ -287,10 +286,8 @@ final class DecisionExecutor extends AbstractBehavior<DecisionExecutor.Command> 
 
     private Behavior<Command> placeFile(PlaceFile task) {
         return switch (task.decision()) {
-            case WritePeersFile(var content, var reason) -> {
-                if (reason.rule() == Rule.START_WITH_OWN_DATA) {
-                    warnOfOtherPeerUrl(task, content);
-                }
+            case WritePeersFile(var content, var _) -> {
+                warnOfOtherPeerUrl(task, content);
                 yield isTooLateToForm(task) ? observeAgain(task) : writeFile(task, content);
             }
             case KeepPeersFile _ -> keepFile(task);

@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * The pause before a retry: random, below a limit that doubles with every failure ("full jitter"), so that nodes do not
@@ -21,16 +22,20 @@ public record AwsRetryPause(Duration base, Duration max) {
 
     private static final Logger log = LoggerFactory.getLogger(AwsRetryPause.class);
 
-    /** Chooses and logs the pause after so many failures. Empty if another attempt cannot help, or none is left. */
+    /**
+     * Chooses the pause after so many failures, and logs the first one. Empty if another attempt cannot help, or none is left.
+     *
+     * @param isKnown whether the caller has already reported this failure for an earlier call
+     */
     public static Optional<Duration> beforeRetry(
-            AwsSettings settings, int failures, AwsCallException last, RandomGenerator random) {
+            AwsSettings settings, int failures, AwsCallException last, boolean isKnown, RandomGenerator random) {
         if (!last.retryable() || failures >= settings.calls().maxAttempts()) {
             return Optional.empty();
         }
         Duration wait = new AwsRetryPause(
                         settings.calls().backoffBase(), settings.calls().backoffMax())
                 .after(failures, last.kind() == AwsCallException.Kind.THROTTLED, random);
-        log.info("{}", describe(last, wait));
+        log.atLevel(failures == 1 && !isKnown ? Level.INFO : Level.DEBUG).log("{}", describe(last, wait));
         return Optional.of(wait);
     }
 

@@ -17,7 +17,7 @@ public final class BlockingAwsCall {
     /** Repeats the call while AWS answers with a passing error. After a timeout, what it writes could be outdated. Fails with {@link AwsCallException}. */
     public static <T> T await(AwsSettings settings, Supplier<CompletionStage<T>> call) {
         Retry.Policy policy = (failures, last) -> last instanceof AwsCallException why && why.kind() != Kind.UNREACHABLE
-                ? AwsRetryPause.beforeRetry(settings, failures, why, new SplittableRandom())
+                ? AwsRetryPause.beforeRetry(settings, failures, why, false, new SplittableRandom())
                 : Optional.empty();
         return Retry.callWith(policy, () -> {
             try {
