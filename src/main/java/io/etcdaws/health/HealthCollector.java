@@ -7,6 +7,7 @@ import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.health.rules.HealthCheckInput;
 import io.etcdaws.health.rules.HealthChecks;
 import io.etcdaws.health.rules.PeriodicModeState;
+import io.etcdaws.health.rules.RootRoleCheck;
 import io.etcdaws.health.rules.SameDataCheck;
 import io.etcdaws.membership.ClusterAccess;
 import io.etcdaws.membership.compare.MemberHashComparer;
@@ -177,13 +178,20 @@ public record HealthCollector(
                                 .orElse(0)),
                 new BackupHealthReader(settings, stores, recording, triesToWrite).of(seen),
                 periodic);
-        HealthCheckInput input = new HealthCheckInput(withQuotas(seen, metrics), settings.policy(), facts);
+        HealthCheckInput input =
+                withRootRole(new HealthCheckInput(withQuotas(seen, metrics), settings.policy(), facts), patience);
         MemberHashComparer comparer = new MemberHashComparer(client, settings.etcd()::endpoint);
         return purpose == Purpose.DOCTOR
                 ? SameDataCheck.comparable(seen)
                         .map(view -> input.with(comparer.all(seen, view)))
                         .orElse(input)
                 : withBriefComparison(input, comparer, patience);
+    }
+
+    private HealthCheckInput withRootRole(HealthCheckInput input, Duration patience) {
+        return purpose == Purpose.DOCTOR || RootRoleCheck.matters(input)
+                ? new RootRoleReader(client, settings.etcd(), patience).addTo(input)
+                : input;
     }
 
     /** Includes the learners, and gives up on a member that does not answer at its peer port. */

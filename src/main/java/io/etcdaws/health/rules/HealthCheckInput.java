@@ -21,6 +21,7 @@ import java.util.stream.Stream;
  * Everything that a check may read.
  *
  * @param comparison of the members' data; empty if none was made
+ * @param rootCall the failure of a call that needs etcd's role root; empty if it has succeeded, or none was made
  * @param routing only {@code status} on a proxy reads it
  * @param fromOutside whether this machine is neither a member nor a proxy, as with {@code status --group}
  */
@@ -30,6 +31,7 @@ public record HealthCheckInput(
         HealthChecks.Facts facts,
         Optional<MemberDataComparison> comparison,
         Optional<DoctorFacts> doctor,
+        Optional<RootRoleCheck.Failure> rootCall,
         Optional<ProxyRouting> routing,
         boolean fromOutside) {
 
@@ -54,19 +56,24 @@ public record HealthCheckInput(
     public record Upgrade(EtcdVersion target, Set<String> options, boolean v2Keys, EtcdUpgradeChecks.Log log) {}
 
     public HealthCheckInput(Observation seen, DecisionPolicy policy, HealthChecks.Facts facts) {
-        this(seen, policy, facts, Optional.empty(), Optional.empty(), Optional.empty(), false);
+        this(seen, policy, facts, Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), false);
     }
 
     public HealthCheckInput with(MemberDataComparison made) {
-        return new HealthCheckInput(seen, policy, facts, Optional.of(made), doctor, routing, fromOutside);
+        return new HealthCheckInput(seen, policy, facts, Optional.of(made), doctor, rootCall, routing, fromOutside);
     }
 
     public HealthCheckInput with(DoctorFacts more) {
-        return new HealthCheckInput(seen, policy, facts, comparison, Optional.of(more), routing, fromOutside);
+        return new HealthCheckInput(seen, policy, facts, comparison, Optional.of(more), rootCall, routing, fromOutside);
+    }
+
+    public HealthCheckInput with(RootRoleCheck.Failure failure) {
+        return new HealthCheckInput(
+                seen, policy, facts, comparison, doctor, Optional.of(failure), routing, fromOutside);
     }
 
     public HealthCheckInput with(Optional<ProxyRouting> ofProxy, boolean isOutside) {
-        return new HealthCheckInput(seen, policy, facts, comparison, doctor, ofProxy, isOutside);
+        return new HealthCheckInput(seen, policy, facts, comparison, doctor, rootCall, ofProxy, isOutside);
     }
 
     /** Returns the conditions that this process finds, and those that only periodic mode can find. */

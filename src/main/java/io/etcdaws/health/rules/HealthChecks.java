@@ -132,6 +132,7 @@ public final class HealthChecks {
         new BackupChecks(input, found).run();
         input.facts().periodic().check(found);
 
+        RootRoleCheck.run(input, found);
         SameDataCheck.run(input, found);
         input.doctor().ifPresent(doctor -> {
             doctor.v2Keys().ifPresent(it -> found.add(Kind.V2_KEYS, it));

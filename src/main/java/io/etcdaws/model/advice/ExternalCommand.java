@@ -51,6 +51,11 @@ public final class ExternalCommand {
         return PlainShellCommand.of("etcdctl member remove", member);
     }
 
+    /** etcdctl asks for the password of root. */
+    public static ShellCommand grantRootRole(String user) {
+        return PlainShellCommand.of("etcdctl --user root user grant-role", user, "root");
+    }
+
     public static ShellCommand setPeerUrl(MemberId member, String url) {
         return PlainShellCommand.of("etcdctl member update", member, "--peer-urls=" + url);
     }

@@ -154,6 +154,7 @@ public record Finding(Kind kind, Optional<String> subject, Problem problem, Heal
         HOOK_MISSING(HealthCheckName.GROUP, Source.DIAGNOSIS, Rank.FAULT),
         GROUP_CHANGING(HealthCheckName.GROUP, Source.DIAGNOSIS, Rank.SYMPTOM),
         AWS_DENIED(HealthCheckName.PERMISSIONS, Source.DIAGNOSIS, Rank.FAULT),
+        ETCD_DENIED(HealthCheckName.PERMISSIONS, Source.DIAGNOSIS, Rank.FAULT),
         TAG_MISSING(HealthCheckName.TAG, Source.DIAGNOSIS, Rank.FAULT),
         WRONG_ETCD(HealthCheckName.VERSIONS, Source.DIAGNOSIS, Rank.FAULT),
         QUOTAS_DIFFER(HealthCheckName.SETTINGS, Source.DIAGNOSIS, Rank.WARNING),

@@ -52,6 +52,7 @@ public final class FindingCauses {
             new Row(Set.of(Kind.NO_CLUSTER, Kind.CLUSTER_UNSEEN), Set.of(Kind.ETCD_STOPPED, Kind.RULE_WAITS)),
             // No node joins while a member is down, or has yet to get its vote.
             new Row(OF_MEMBERS, Set.of(Kind.NOT_JOINED)),
+            new Row(Set.of(Kind.ETCD_DENIED), Set.of(Kind.STALE_MEMBER, Kind.LEARNER_WAITS, Kind.NOT_JOINED)),
             new Row(Set.of(Kind.NOT_STARTED, Kind.DATA_UNSEEN), Set.of(Kind.NOT_JOINED)),
             new Row(Set.of(Kind.BAD_DATA, Kind.WRONG_DATA), Set.of(Kind.NOT_STARTED)),
             new Row(Set.of(Kind.ETCD_EXITS), NOT_RUNNING, Finding::hasSubjectOf),

@@ -169,6 +169,12 @@ public final class MaintenancePort extends EtcdPort implements MaintenanceClient
         return put(via, key, "");
     }
 
+    /** The simulated etcd has no users. */
+    @Override
+    public CompletionStage<Void> requireRoot(EtcdEndpoint via, Duration deadline) {
+        return withQuorum(via, member -> member).thenRun(() -> {});
+    }
+
     /** The alarm names no member, as in older versions. */
     @Override
     public CompletionStage<Set<MemberId>> corruptMembers(EtcdEndpoint via) {

@@ -380,6 +380,11 @@ public final class HttpEtcdClient implements MaintenanceClient {
         return new HttpChangeSource(this, member);
     }
 
+    @Override
+    public CompletionStage<Void> requireRoot(EtcdEndpoint via, Duration deadline) {
+        return call(via, deadline, api -> v3(api, via).requireRoot());
+    }
+
     /**
      * Why a scratch etcd denies this node the rights of root, if it does. A token is not tried, because that etcd does not know how the
      * cluster signs them.
@@ -388,15 +393,13 @@ public final class HttpEtcdClient implements MaintenanceClient {
         if (!connections.credentials().tokens().isEmpty()) {
             return CompletableFuture.completedFuture(Optional.empty());
         }
-        return call(scratch, LONGEST_CALL, api -> v3(api, scratch).requireRoot())
-                .handle((_, failure) -> {
-                    Optional<EtcdException> refusal =
-                            Optional.ofNullable(failure).map(EtcdException::of);
-                    if (refusal.isPresent() && refusal.get().kind() != Kind.DENIED) {
-                        throw refusal.get();
-                    }
-                    return refusal.map(EtcdException::detail);
-                });
+        return requireRoot(scratch, LONGEST_CALL).handle((_, failure) -> {
+            Optional<EtcdException> refusal = Optional.ofNullable(failure).map(EtcdException::of);
+            if (refusal.isPresent() && refusal.get().kind() != Kind.DENIED) {
+                throw refusal.get();
+            }
+            return refusal.map(EtcdException::detail);
+        });
     }
 
     /** Gives a scratch etcd the raft message in a file, as a peer would. */

@@ -53,6 +53,9 @@ public interface MaintenanceClient extends EtcdClient {
     /** Clears the alarm that makes etcd refuse writes. */
     CompletionStage<Void> endNoSpace(EtcdEndpoint via);
 
+    /** Fails unless etcd gives this client the role root, or has no authentication. It needs a quorum. */
+    CompletionStage<Void> requireRoot(EtcdEndpoint via, Duration deadline);
+
     CompletionStage<MemberMetrics> metrics(EtcdEndpoint of);
 
     ChangeSource changesOf(EtcdEndpoint member);
