@@ -181,7 +181,17 @@ public record NodeChecks(
     }
 
     private static boolean needsOperator(Decision decision) {
-        return decision instanceof Decision.Refuse
-                || (decision instanceof Decision.Wait wait && wait.until() == Decision.Until.SAFE);
+        return switch (decision) {
+            case Decision.Refuse _ -> true;
+            case Decision.Wait wait -> wait.until() == Decision.Until.SAFE;
+            case Decision.AboutPeersFile _,
+                    Decision.Waiting _,
+                    Decision.SetAside _,
+                    Decision.StopEtcd _,
+                    Decision.ChangeMembership _,
+                    Decision.TransferLeadership _,
+                    Decision.WriteTag _,
+                    Decision.CompleteLifecycle _ -> false;
+        };
     }
 }

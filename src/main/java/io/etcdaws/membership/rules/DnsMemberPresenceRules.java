@@ -28,10 +28,13 @@ public record DnsMemberPresenceRules(
     }
 
     private boolean waitsLike(PeerState one, PeerState other) {
-        return one instanceof PeerState.Forming
-                ? other instanceof PeerState.Forming forming
-                        && forming.cluster().equals(cluster)
-                : other instanceof PeerState.HoldsData holding
+        return switch (one) {
+            case PeerState.Forming _ ->
+                other instanceof PeerState.Forming forming && forming.cluster().equals(cluster);
+            case PeerState.HoldsData _ ->
+                other instanceof PeerState.HoldsData holding
                         && holding.cluster().equals(cluster);
+            case PeerState.Serving _, PeerState.NotServing _, PeerState.Silent _, PeerState.Rejected _ -> false;
+        };
     }
 }
