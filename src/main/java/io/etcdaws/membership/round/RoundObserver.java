@@ -279,7 +279,8 @@ final class RoundObserver extends AbstractBehavior<RoundObserver.Command> {
         Contents files = filesIfLocked.get();
         // A node with a termination notice probes all peers fully.
         LastHealthyPeers healthy = notices.notice().isPresent() ? LastHealthyPeers.NONE : request.lastHealthy();
-        var basis = new ScanAndProbe(request, files, ports.clock().countingSuspensions(), healthy, Optional.empty());
+        var basis = new ScanAndProbe(
+                request, files, ports.clock().stopwatchWithSuspensions()::now, healthy, Optional.empty());
         // An observation also needs EC2. If only EC2 fails, the group's tag can still forbid a start with own data.
         return request.start().isPresent()
                         && lastGroup.isEmpty()

@@ -2,7 +2,6 @@ package io.etcdaws.platform.os;
 
 import io.etcdaws.model.time.MonotonicTime;
 import java.time.Instant;
-import java.util.function.Supplier;
 
 /**
  * Tells the time. Durations come from {@link #now}, because the wall clock often jumps when NTP first answers, and would end waits early.
@@ -26,10 +25,5 @@ public interface MonotonicClock {
     /** Measures the age of something that expires, such as a lock. It also counts the time for which the machine is suspended. */
     default Stopwatch stopwatchWithSuspensions() {
         return new Stopwatch(this, true);
-    }
-
-    /** Returns this clock, plus the time for which the machine is suspended from now on. */
-    default Supplier<MonotonicTime> countingSuspensions() {
-        return stopwatchWithSuspensions()::now;
     }
 }
