@@ -194,6 +194,7 @@ class PeriodicReconcilerTest extends PeriodicFixture {
         fileIsUnchanged();
         assertTrue(last().converged());
         groupActions.expectNone();
+        assertTrue(hasCondition(Finding.Kind.TAG_REFUSED), last().conditions()::toString);
         assertTrue(last().conditions().toString().contains("not allowed"), last().conditions()::toString);
 
         scannedLater(THREE);
@@ -201,7 +202,11 @@ class PeriodicReconcilerTest extends PeriodicFixture {
         groupActions.asked("record c1").complete("tagged");
         scannedLater(THREE_TAGGED);
         fileIsUnchanged();
-        assertFalse(last().conditions().toString().contains("not allowed"), last().conditions()::toString);
+        assertFalse(hasCondition(Finding.Kind.TAG_REFUSED), last().conditions()::toString);
+    }
+
+    private boolean hasCondition(Finding.Kind kind) {
+        return last().conditions().stream().anyMatch(it -> it.kind() == kind);
     }
 
     @Test
