@@ -74,18 +74,15 @@ public final class OrdinaryClients {
     }
 
     private void step() {
-        List<LabNode> running =
-                nodes.get().stream().filter(OrdinaryClients::runsEtcd).toList();
-        running.forEach(this::keepWatching);
-        running.stream()
-                .map(watches::get)
-                .filter(watch -> watch.revision > 0)
-                .findFirst()
-                .ifPresent(watch -> {
-                    keepRunning(Kind.LEASE, watch.node);
-                    keepRunning(Kind.LOCK, watch.node);
-                    compactIfDue(watch.node, watch.revision);
-                });
+        List<Client> running = nodes.get().stream()
+                .filter(OrdinaryClients::runsEtcd)
+                .map(this::keepWatching)
+                .toList();
+        running.stream().filter(watch -> watch.revision > 0).findFirst().ifPresent(watch -> {
+            keepRunning(Kind.LEASE, watch.node);
+            keepRunning(Kind.LOCK, watch.node);
+            compactIfDue(watch.node, watch.revision);
+        });
         watches.values().stream().filter(watch -> !runsEtcd(watch.node)).forEach(Client::kill);
     }
 
@@ -94,7 +91,7 @@ public final class OrdinaryClients {
     }
 
     /** etcd ends a watch when it loses its leader, and a learner accepts none. etcdctl then only falls silent. */
-    private void keepWatching(LabNode node) {
+    private Client keepWatching(LabNode node) {
         Client watch = watches.get(node);
         if (watch == null || !watch.process.isAlive() || watch.isSilent()) {
             Optional.ofNullable(watch).ifPresent(Client::kill);
@@ -103,6 +100,7 @@ public final class OrdinaryClients {
             watches.put(node, watch);
         }
         watch.type("progress");
+        return watch;
     }
 
     private void keepRunning(Kind kind, LabNode node) {
