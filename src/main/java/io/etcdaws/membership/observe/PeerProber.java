@@ -8,7 +8,6 @@ import io.etcdaws.model.etcd.EtcdEndpoint;
 import io.etcdaws.platform.etcd.EtcdClient;
 import io.etcdaws.platform.etcd.EtcdException;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -148,10 +147,7 @@ public final class PeerProber extends AbstractBehavior<PeerProber.Command> {
                             reported,
                             (connects, own) -> new PeerDetails(
                                     connects ? Set.of(serving.self()) : Set.of(),
-                                    Map.of(),
-                                    own.snapshotsReceived(),
-                                    own.uptime(),
-                                    own.failure()));
+                                    own.stability().map(PeerDetails.Stability::withoutDisconnects)));
         }
         return reported;
     }

@@ -1,6 +1,7 @@
 package io.etcdaws.model.read;
 
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
@@ -10,7 +11,7 @@ import java.util.function.Predicate;
 public sealed interface ReadResult<T> {
     record Known<T>(T value) implements ReadResult<T> {}
 
-    /** The read has proven that there is no value. */
+    /** There is no value, and no read has failed. */
     record Absent<T>() implements ReadResult<T> {}
 
     /** There may be a value. The read has failed, or was not made. */
@@ -19,6 +20,14 @@ public sealed interface ReadResult<T> {
     /** Returns the result of a read that has worked. */
     static <T> ReadResult<T> of(Optional<T> found) {
         return found.isPresent() ? new Known<>(found.get()) : new Absent<>();
+    }
+
+    default <R> ReadResult<R> map(Function<T, R> change) {
+        return switch (this) {
+            case Known(var value) -> new Known<>(change.apply(value));
+            case Absent() -> new Absent<>();
+            case Unreadable(var why) -> new Unreadable<>(why);
+        };
     }
 
     /** Returns the same result, but a value that does not match counts as absent. */

@@ -35,7 +35,7 @@ final class FakePeers {
 
     /** What each member reports. By default, it has reached all nodes, and has lost none. */
     CompletableFuture<PeerDetails> details =
-            CompletableFuture.completedFuture(new PeerDetails(ALL, Map.of(), 0, Optional.empty(), Optional.empty()));
+            CompletableFuture.completedFuture(PeerDetails.of(ALL, Map.of(), 0, Optional.empty()));
 
     boolean acceptsAtPeerPort = true;
 

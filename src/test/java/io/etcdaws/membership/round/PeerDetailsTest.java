@@ -75,7 +75,7 @@ class PeerDetailsTest extends ActorFixture {
     }
 
     private static PeerDetails answer(Set<MemberId> reached, Optional<Duration> uptime) {
-        return new PeerDetails(reached, Map.of(), 0, uptime, Optional.empty());
+        return PeerDetails.of(reached, Map.of(), 0, uptime);
     }
 
     private Records observed() {
@@ -189,12 +189,11 @@ class PeerDetailsTest extends ActorFixture {
     void aLearnerThatAVoterHasLostMoreOftenThanItsSnapshotsExplainMustRunForThreeMinutes(
             String nodes, int lost, int snapshots, Integer uptime, boolean waits) {
         Map<MemberId, Integer> disconnects = Map.of(Samples.A.id(), lost, Samples.B.id(), lost);
-        votersReport(new PeerDetails(
+        votersReport(PeerDetails.of(
                 disconnects.keySet(),
                 disconnects,
                 snapshots,
-                Optional.ofNullable(uptime).map(Duration::ofSeconds),
-                Optional.empty()));
+                Optional.ofNullable(uptime).map(Duration::ofSeconds)));
 
         assertEquals(waits, !observe(nodes).unstable().isEmpty());
     }

@@ -88,12 +88,11 @@ public final class EtcdApi {
                 .filter(other -> now - Math.max(process.startedAt, other.startedAt) >= EtcdModel.CONNECTED_AFTER)
                 .map(SimulatedEtcd::self)
                 .collect(Collectors.toSet());
-        return new PeerDetails(
+        return PeerDetails.of(
                 reached,
                 process.disconnects,
                 process.snapshotsReceived,
-                Optional.of(Duration.ofMillis(now - process.startedAt)),
-                Optional.empty());
+                Optional.of(Duration.ofMillis(now - process.startedAt)));
     }
 
     public DatabaseStatus database(DataDisk disk) {

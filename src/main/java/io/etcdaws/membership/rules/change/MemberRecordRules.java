@@ -10,6 +10,7 @@ import io.etcdaws.model.MemberRecord.Progress;
 import io.etcdaws.model.MemberRecord.Standing;
 import io.etcdaws.model.MembershipChange.Promote;
 import io.etcdaws.model.PeerDetails;
+import io.etcdaws.model.PeerDetails.Stability;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.PeerState.Serving;
 import io.etcdaws.model.ScalingGroup;
@@ -20,6 +21,8 @@ import io.etcdaws.model.etcd.EtcdVersion;
 import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
+import io.etcdaws.model.read.ReadResult;
+import io.etcdaws.model.read.ReadResult.Absent;
 import io.etcdaws.model.time.MonotonicTime;
 import java.time.Duration;
 import java.util.HashMap;
@@ -178,15 +181,16 @@ public record MemberRecordRules(
      * no uptime, so after a crash it waits for a restart of the voter's etcd, or for the operator.
      */
     private Optional<Duration> sinceRestart(Serving peer) {
-        Optional<PeerDetails> own = detailsOf(peer).filter(it -> it.failure().isEmpty());
+        Optional<Stability> own = stabilityOf(peer).ifKnown();
         return peer.learner()
                 ? own.filter(it -> needsProofOfStability(peer) && lostConnections(peer) > it.snapshotsReceived())
                         .map(it -> it.uptime().orElse(Duration.ZERO))
-                : own.filter(_ -> isLeaving()).flatMap(PeerDetails::uptime);
+                : own.filter(_ -> isLeaving()).flatMap(Stability::uptime);
     }
 
     private int lostConnections(Serving learner) {
         return details.values().stream()
+                .flatMap(it -> it.stability().ifKnown().stream())
                 .mapToInt(it -> it.disconnects().getOrDefault(learner.self(), 0))
                 .max()
                 .orElse(0);
@@ -194,12 +198,13 @@ public record MemberRecordRules(
 
     /** Returns a failed read that may hide a restart of this member. */
     private Optional<String> findUnreadStability(Serving peer) {
-        Optional<String> ofItself = detailsOf(peer).flatMap(PeerDetails::failure);
+        Optional<String> ofItself = stabilityOf(peer).whyUnreadable();
         if (!peer.learner()) {
             return ofItself.filter(_ -> isLeaving());
         }
-        boolean hasRunLongEnough = detailsOf(peer)
-                .flatMap(PeerDetails::uptime)
+        boolean hasRunLongEnough = stabilityOf(peer)
+                .ifKnown()
+                .flatMap(Stability::uptime)
                 .filter(it -> it.compareTo(policy.membership().stableAfter()) >= 0)
                 .isPresent();
         return hasRunLongEnough || !needsProofOfStability(peer)
@@ -210,7 +215,7 @@ public record MemberRecordRules(
     private Optional<String> findUnreadVoter(MemberId except) {
         return serving()
                 .filter(it -> !it.learner() && !it.self().equals(except))
-                .flatMap(it -> detailsOf(it).flatMap(PeerDetails::failure).stream())
+                .flatMap(it -> stabilityOf(it).whyUnreadable().stream())
                 .sorted()
                 .findFirst();
     }
@@ -270,6 +275,11 @@ public record MemberRecordRules(
 
     private boolean isOwn(Serving peer) {
         return peers.get(self.address()) instanceof Serving here && here.self().equals(peer.self());
+    }
+
+    /** The result is absent if no rule has needed the peer's details. */
+    private ReadResult<Stability> stabilityOf(Serving peer) {
+        return detailsOf(peer).map(PeerDetails::stability).orElse(new Absent<>());
     }
 
     private Optional<PeerDetails> detailsOf(Serving peer) {

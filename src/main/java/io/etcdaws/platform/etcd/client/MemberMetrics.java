@@ -135,13 +135,12 @@ public record MemberMetrics(Map<String, Double> values, Optional<Instant> at) {
 
     /** etcd calls the peer port of each other member every four seconds. The sum of the round trips stays 0 until a call has succeeded. */
     PeerDetails details() {
-        return new PeerDetails(
+        return PeerDetails.of(
                 membersWith(ROUND_TRIPS),
                 disconnects(),
                 values.getOrDefault("etcd_snap_db_save_total_duration_seconds_count", 0.0)
                         .intValue(),
-                startedAt().flatMap(start -> at.map(now -> Duration.between(start, now))),
-                Optional.empty());
+                startedAt().flatMap(start -> at.map(now -> Duration.between(start, now))));
     }
 
     private Map<MemberId, Integer> disconnects() {

@@ -130,7 +130,7 @@ class MemberRecordRulesTest {
     }
 
     private static PeerDetails lost(int times) {
-        return new PeerDetails(Set.of(), Map.of(C, times), 0, Optional.of(Duration.ofSeconds(1)), Optional.empty());
+        return PeerDetails.of(Set.of(), Map.of(C, times), 0, Optional.of(Duration.ofSeconds(1)));
     }
 
     @Test

@@ -219,8 +219,7 @@ public final class FakeEtcd implements EtcdClient {
     @Override
     public CompletionStage<PeerDetails> details(EtcdEndpoint member, Duration deadline) {
 
-        return CompletableFuture.completedFuture(
-                new PeerDetails(heard, Map.of(), 0, Optional.empty(), Optional.empty()));
+        return CompletableFuture.completedFuture(PeerDetails.of(heard, Map.of(), 0, Optional.empty()));
     }
 
     @Override

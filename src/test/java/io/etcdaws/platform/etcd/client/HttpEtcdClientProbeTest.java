@@ -527,7 +527,9 @@ class HttpEtcdClientProbeTest extends HttpEtcdClientFixture {
         PeerDetails details = await(client.details(endpoint, Duration.ofSeconds(30)));
 
         assertEquals(Set.of(new MemberId(0xb)), details.reached());
-        assertEquals(Map.of(new MemberId(0xc), 2), details.disconnects());
+        assertEquals(
+                Map.of(new MemberId(0xc), 2),
+                details.stability().ifKnown().orElseThrow().disconnects());
     }
 
     @Test
