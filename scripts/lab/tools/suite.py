@@ -45,9 +45,9 @@ def unit_tests(options: str) -> str:
     return maven(f'surefire:test -Dsurefire.reports="$REPORTS" {options}')
 
 
-def integration_tests(tag: str, options: str = "", forks: int = 1, java: str = "$JAVA_25", archive: str = "etcd-aws") -> str:
+def integration_tests(tag: str, options: str = "", forks: int = 1) -> str:
     """Every running group costs CPU time while it waits, so more forks make most suites slower."""
-    lab = f'-Dlab.java.home="{java}" -Dlab.archive="$PWD/target/{archive}.archive" -Dlab.network=$NETWORK -Dlab.reports="$REPORTS"'
+    lab = '-Dlab.java.home="$JAVA_25" -Dlab.archive="$PWD/target/etcd-aws.archive" -Dlab.network=$NETWORK -Dlab.reports="$REPORTS"'
     return maven(f"failsafe:integration-test failsafe:verify -Dit.groups={tag} -Dit.forks={forks} {lab} {options}")
 
 

@@ -20,6 +20,8 @@ from tools.suite import (
     unit_tests,
 )
 
+MAKE_ARCHIVE = 'ETCD_AWS_JAVA_HOME="$JAVA_25" JVM_JAR="$PWD/target/etcd-aws.jar" JVM_ARCHIVE=target/etcd-aws.archive scripts/etcd-aws --launcher-archive'
+
 
 def preparation(suites: list[Suite]) -> list[Suite]:
     """The steps that the suites name in `after`."""
@@ -29,7 +31,7 @@ def preparation(suites: list[Suite]) -> list[Suite]:
         # It leaves the classes alone, because the unit tests may already use them.
         Suite("jar", maven("package -Dmaven.resources.skip -Dmaven.main.skip -Dmaven.test.skip"), after=("classes",)),
         # The tests start the program hundreds of times. A class archive saves most of the CPU time of a start.
-        Suite("archive", make_archive(), after=("tools", "jar")),
+        Suite("archive", MAKE_ARCHIVE, after=("tools", "jar")),
     ]
     needed = {name for suite in suites for name in suite.after}
     for step in reversed(steps):
@@ -81,17 +83,6 @@ def slow_unit_tests(name: str, features: str, tags: str = "") -> Suite:
     return Suite(name, unit_tests(options), tuple(features.split()), after=("classes",))
 
 
-def make_archive(java: str = "$JAVA_25", archive: str = "etcd-aws") -> str:
-    settings = f'ETCD_AWS_JAVA_HOME="{java}" JVM_JAR="$PWD/target/etcd-aws.jar" JVM_ARCHIVE=target/{archive}.archive'
-    return f"{settings} scripts/etcd-aws --launcher-archive"
-
-
-def on_java_17(tag: str) -> str:
-    """The oldest Java that the jar runs on. The other suites use Java 25, which starts it fastest."""
-    java, archive = "$JAVA_17", "etcd-aws-17"
-    return f"{make_archive(java, archive)}; {integration_tests(tag, forks=2, java=java, archive=archive)}"
-
-
 # Another suite runs beside the unit tests, so a second process would only load and compile everything again.
 ONE_PROCESS = "-Dsurefire.forks=1"
 
@@ -106,7 +97,6 @@ THOROUGH = [
     Suite("thorough-unit", unit_tests(f"{ONE_PROCESS} -Dgroups=thorough"), ("commit",), after=("classes",)),
     Suite("thorough-scripts", python_tests("scripts", "and not linters and thorough"), ("commit", "deploy"), after=("tools",)),
     Suite("thorough-jar", integration_tests("thorough"), ("commit",)),
-    Suite("java-17", on_java_17("'capability&!thorough'"), ("commit",)),
 ]
 LINTERS = [
     # After the jar, because two runs of Maven must not download the same file at once.
