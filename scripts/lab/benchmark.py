@@ -30,7 +30,7 @@ from benchmarks.choice import choice
 from benchmarks.clients import clients
 from benchmarks.compare import compare
 from benchmarks.etcd_client import Writer, ask, encode, fill, healthy
-from benchmarks.lab import AWS_CLI, KEYS, Lab, javas
+from benchmarks.lab import AWS_CLI, JAVA, KEYS, Lab
 from benchmarks.leases import leases
 from benchmarks.namespace import namespace
 from benchmarks.node_at_rest import rest
@@ -43,6 +43,7 @@ from benchmarks.termination import ending_on_signal
 from benchmarks.undo import undo
 from benchmarks.usage import usage
 from support import ETCD_OF_NEW_STACKS, JAR, LAUNCHER, ROOT, run, wait_until, write
+from tools import releases
 
 SHRUNK = ROOT / "target/shrunk.jar"  # before PlainLambdas
 PORTS = "2379,2380"
@@ -52,22 +53,24 @@ def once(lab: Lab, options: argparse.Namespace) -> list[Row]:
     """Measures one-shot mode on a started member of a three-node cluster, alternating with the reference script."""
     instances = lab.group(3)
     lab.etcds(instances)
-    java17, java25 = javas()
-    plain = lab.environment(instances[0], java17)
+    plain = lab.environment(instances[0])
     del plain["ETCD_AWS_JAVA_HOME"]  # only for the launcher; etcd-aws treats it as a misspelled setting
     shared = lab.work / "shared"
     shared.mkdir()
     shared.chmod(0o775)  # A jar gets no class archive where others can write.
+    java, last = [f"{JAVA}/bin/java", lab.trust()], releases.last().built()
+    old = last / "target/etcd-aws.jar"
     kinds: dict[str, tuple[list[str], dict[str, str]]] = {
-        "reference": ([str(ROOT / "scripts/lab/benchmarks/curl-reference")], lab.environment(instances[0], java17)),
-        "launcher 25": ([str(LAUNCHER), "--once"], lab.environment(instances[0], java25)),
-        "launcher 17": ([str(LAUNCHER), "--once"], lab.environment(instances[0], java17)),
-        "own data": ([str(LAUNCHER), "--once"], lab.environment(instances[0], java25, ETCD_AWS_ETCD_DATA_DIR=instances[0]["data"])),
-        "plain 17": ([f"{java17}/bin/java", lab.trust(java17), "-jar", shutil.copy(JAR, lab.work), "--once"], plain),
-        "no archive": ([f"{java17}/bin/java", lab.trust(java17), "-jar", shutil.copy(JAR, shared), "--once"], plain),
+        "reference": ([str(ROOT / "scripts/lab/benchmarks/curl-reference")], lab.environment(instances[0])),
+        "launcher": ([str(LAUNCHER), "--once"], lab.environment(instances[0])),
+        "last release": ([str(last / "scripts/etcd-aws"), "--once"], lab.environment(instances[0], JVM_JAR=str(old), JVM_ARCHIVE=str(lab.archive(old)))),
+        "own data": ([str(LAUNCHER), "--once"], lab.environment(instances[0], ETCD_AWS_ETCD_DATA_DIR=instances[0]["data"])),
+        "plain": ([*java, "-jar", shutil.copy(JAR, lab.work), "--once"], plain),
+        "no archive": ([*java, "-jar", shutil.copy(JAR, shared), "--once"], plain),
+        "one Java": ([*java, "-Xshare:auto", "-jar", str(JAR), "--once"], plain),  # That option is the default, and prevents the second Java.
     }
-    measure(*kinds["plain 17"])
-    wait_until(lambda: any("draft" not in file.name for file in lab.work.glob("*.jsa")), "the first run has created its class archive")
+    measure(*kinds["plain"])
+    wait_until(lambda: any("draft" not in file.name for file in lab.work.glob("*.jsa")), "the first run has created its class archive", 600)
     runs: dict[str, list[Run]] = {kind: [] for kind in kinds}
     for _ in range(options.repetitions + 1):
         for kind, (command, environment) in kinds.items():
@@ -81,12 +84,17 @@ def once(lab: Lab, options: argparse.Namespace) -> list[Row]:
     peak = {kind: median([run.resident for run in each]) for kind, each in runs.items()}
     print("peak resident memory, MB:", {kind: round(value) for kind, value in peak.items()}, file=sys.stderr)
     return [
-        compared("one-shot, launcher, JDK 25, wall time", "launcher 25", walls),
-        compared("one-shot, launcher, JDK 17, wall time", "launcher 17", walls),
-        compared("one-shot, plain java -jar, JDK 17, wall time", "plain 17", walls),
-        compared("the same, against a jar without its class archive", "plain 17", {**walls, "reference": walls["no archive"]}),
-        compared("one-shot, launcher, JDK 25, CPU time", "launcher 25", cpus),
-        Row("one-shot with own data, launcher, JDK 25", median(walls["own data"]), "s", spread(walls["own data"])),
+        compared("one-shot, launcher, wall time", "launcher", walls),
+        compared("the same, against the last release", "launcher", {**walls, "reference": walls["last release"]}),
+        compared("one-shot, launcher, CPU time", "launcher", cpus),
+        compared("the same, against the last release", "launcher", {**cpus, "reference": cpus["last release"]}),
+        compared("one-shot, plain java -jar, wall time", "plain", walls),
+        *(
+            compared(f"plain java -jar against one {without}, {what} time", "plain", {**times, "reference": times[kind]})
+            for kind, without in (("no archive", "without its class archive"), ("one Java", "without its second Java"))
+            for what, times in (("wall", walls), ("CPU", cpus))
+        ),
+        Row("one-shot with own data, launcher", median(walls["own data"]), "s", spread(walls["own data"])),
     ]
 
 
@@ -107,7 +115,7 @@ def probe(lab: Lab, options: argparse.Namespace) -> list[Row]:
                 "ETCD_AWS_RECONCILE_INTERVAL": "100ms", "ETCD_AWS_ETCD_PROBE_TIMEOUT": "2s",
                 "ETCD_AWS_AWS_SCAN_MAX_AGE": "1h", "ETCD_AWS_MEMBERSHIP_CONFIRM_AFTER": "2h",
             }  # fmt: skip
-            with lab.program(instances[0], javas()[1], **quick) as program:
+            with lab.program(instances[0], **quick) as program:
                 _, before = program.await_rounds(3, 60)
                 took = []
                 for number in range(4, 4 + min(options.repetitions, 5)):
@@ -123,23 +131,20 @@ def memory(lab: Lab, options: argparse.Namespace) -> list[Row]:
     """Measures periodic mode in a converged five-node cluster, with AWS calls in every round."""
     instances = lab.group(5)
     lab.etcds(instances)
-    rows = []
-    for name, java in zip(("17", "25"), javas()):
-        quick = {"ETCD_AWS_RECONCILE_INTERVAL": "30ms", "ETCD_AWS_AWS_SCAN_MAX_AGE": "1ms"}
-        (lab.work / "etcd-peers").unlink(missing_ok=True)
-        with lab.program(instances[0], java, **quick) as program:
-            # Polls rarely, because a metrics request costs about as much as a round.
-            program.await_rounds(200, 600, 5)
-            early = program.resident()
-            warm, cpu = program.rounds()[0], program.cpu()
-            number = program.await_rounds(max(options.rounds, int(warm) + 100), max(options.rounds, 600), 5)[0]
-            late, used = program.resident(), program.cpu() - cpu
-        rows += [
-            Row(f"resident memory after 200 rounds, 5 peers, JDK {name}", early, "MB", ""),
-            Row(f"its growth to round {number:.0f}, JDK {name}", late / early, "of that", f"{late:.0f} MB"),
-            Row(f"CPU time of a converged round, 5 peers, JDK {name}", 1000 * used / (number - warm), "ms", "after 200 rounds"),
-        ]
-    return rows
+    quick = {"ETCD_AWS_RECONCILE_INTERVAL": "30ms", "ETCD_AWS_AWS_SCAN_MAX_AGE": "1ms"}
+    (lab.work / "etcd-peers").unlink(missing_ok=True)
+    with lab.program(instances[0], **quick) as program:
+        # Polls rarely, because a metrics request costs about as much as a round.
+        program.await_rounds(200, 600, 5)
+        early = program.resident()
+        warm, cpu = program.rounds()[0], program.cpu()
+        number = program.await_rounds(max(options.rounds, int(warm) + 100), max(options.rounds, 600), 5)[0]
+        late, used = program.resident(), program.cpu() - cpu
+    return [
+        Row("resident memory after 200 rounds, 5 peers", early, "MB", ""),
+        Row(f"its growth to round {number:.0f}", late / early, "of that", f"{late:.0f} MB"),
+        Row("CPU time of a converged round, 5 peers", 1000 * used / (number - warm), "ms", "after 200 rounds"),
+    ]
 
 
 def options_of(lists: str) -> dict[str, str]:
@@ -151,14 +156,14 @@ def options_of(lists: str) -> dict[str, str]:
     return texts
 
 
-def optimizations(lab: Lab, java: str, mode: str) -> dict[str, str]:
+def optimizations(lab: Lab, mode: str) -> dict[str, str]:
     """The launcher's text, and for each optimization of this mode the text without it."""
     text = LAUNCHER.read_text()
     return options_of(f"common|{mode}") | {
         "": text,
         "class archive": text.replace("${JVM_ARCHIVE:-", "${UNSET:-/nowhere"),
         "all options for native memory": re.sub(r"(?m)^.*(MALLOC_ARENA_MAX|TrimNativeHeapInterval).*$", "", text),
-        "PlainLambdas": text.replace("set -euo pipefail", f"JVM_JAR={SHRUNK} JVM_ARCHIVE={lab.archive(java, SHRUNK)}"),
+        "PlainLambdas": text.replace("set -euo pipefail", f"JVM_JAR={SHRUNK} JVM_ARCHIVE={lab.archive(SHRUNK)}"),
     }
 
 
@@ -176,22 +181,21 @@ def java_options(lab: Lab, options: argparse.Namespace) -> list[Row]:
         times = {"ETCD_AWS_RECONCILE_INTERVAL": "400ms", "ETCD_AWS_AWS_SCAN_MAX_AGE": "1ms", "ETCD_AWS_METADATA_TIMEOUT": "30s"}
         return times | {"ETCD_AWS_ETCD_PROBE_TIMEOUT": "10s", "ETCD_AWS_PEERS_FILE_PATH": f"{tempfile.mkdtemp(dir=lab.work)}/peers"}
 
-    for name, java in zip(("17", "25"), javas()):
-        launchers = launchers_without(lab, optimizations(lab, java, "once"))
-        for _ in range(options.repetitions):
-            with ThreadPoolExecutor(len(launchers)) as pool:
-                runs = [pool.submit(measure, [each, "--once"], lab.environment(instances[0], java, **settings())) for each in launchers.values()]
-            for option, future in zip(launchers, runs):
-                costs[f"CPU time of a one-shot, JDK {name}"][option].append(future.result().cpu)
-        with ExitStack() as stack:
-            programs = {
-                option: stack.enter_context(lab.program(instances[0], java, launcher, port, **settings()))
-                for port, (option, launcher) in enumerate(launchers_without(lab, optimizations(lab, java, "periodic")).items(), 2400)
-            }
-            programs[""].await_rounds(200, 600, 5)
-            for option, program in programs.items():
-                costs[f"memory of periodic mode, JDK {name}"][option].append(program.resident())
-                costs[f"CPU time of periodic mode, JDK {name}"][option].append(program.cpu() / program.rounds()[0])
+    launchers = launchers_without(lab, optimizations(lab, "once"))
+    for _ in range(options.repetitions):
+        with ThreadPoolExecutor(len(launchers)) as pool:
+            runs = [pool.submit(measure, [each, "--once"], lab.environment(instances[0], **settings())) for each in launchers.values()]
+        for option, future in zip(launchers, runs):
+            costs["CPU time of a one-shot"][option].append(future.result().cpu)
+    with ExitStack() as stack:
+        programs = {
+            option: stack.enter_context(lab.program(instances[0], launcher, port, **settings()))
+            for port, (option, launcher) in enumerate(launchers_without(lab, optimizations(lab, "periodic")).items(), 2400)
+        }
+        programs[""].await_rounds(200, 600, 5)
+        for option, program in programs.items():
+            costs["memory of periodic mode"][option].append(program.resident())
+            costs["CPU time of periodic mode"][option].append(program.cpu() / program.rounds()[0])
     return [
         Row(f"{what}, {option}", median(by_option[""]) / median(values), "of that without", f"without: {median(values):.3g}")
         for what, by_option in costs.items()
@@ -208,19 +212,18 @@ def jar(lab: Lab, options: argparse.Namespace) -> list[Row]:
 
 def decide(lab: Lab, options: argparse.Namespace) -> list[Row]:
     """Runs JMH. Its generator runs here, so that the build does not check generated code."""
-    java = javas()[0]
     path = lab.work / "classpath"
     subprocess.run(["mvn", "-q", "-B", "-ntp", "dependency:build-classpath", f"-Dmdep.outputFile={path}"], cwd=ROOT, check=True, stdout=sys.stderr)
     classes, generated = ROOT / "target/test-classes", lab.work / "jmh"
     classpath = f"{generated}:{classes}:{ROOT}/target/classes:{path.read_text()}"
     (generated / "sources").mkdir(parents=True)
     generator = "org.openjdk.jmh.generators.bytecode.JmhBytecodeGenerator"
-    subprocess.run([f"{java}/bin/java", "-cp", classpath, generator, classes, generated / "sources", generated], check=True, stdout=sys.stderr)
+    subprocess.run([f"{JAVA}/bin/java", "-cp", classpath, generator, classes, generated / "sources", generated], check=True, stdout=sys.stderr)
     sources = [str(source) for source in (generated / "sources").rglob("*.java")]
-    subprocess.run([f"{java}/bin/javac", "-proc:none", "-cp", classpath, "-d", generated, *sources], check=True)
+    subprocess.run([f"{JAVA}/bin/javac", "-proc:none", "-cp", classpath, "-d", generated, *sources], check=True)
     result = lab.work / "jmh.json"
     quick = ["-f", "2", "-wi", "5", "-i", "5", "-w", "1s", "-r", "1s", "-prof", "gc", "-rf", "json", "-rff", result]
-    subprocess.run([f"{java}/bin/java", "-cp", classpath, "org.openjdk.jmh.Main", "DecideBenchmark", *quick], cwd=ROOT, check=True, stdout=sys.stderr)
+    subprocess.run([f"{JAVA}/bin/java", "-cp", classpath, "org.openjdk.jmh.Main", "DecideBenchmark", *quick], cwd=ROOT, check=True, stdout=sys.stderr)
     rows = []
     for each in json.loads(result.read_text()):
         time_taken, allocated = each["primaryMetric"], each["secondaryMetrics"]["gc.alloc.rate.norm"]["score"]
@@ -240,7 +243,7 @@ def wait(lab: Lab, options: argparse.Namespace) -> list[Row]:
         for etcd in etcds[1:]:
             etcd.send_signal(signal.SIGSTOP)
         with open(lab.work / "once.log", "wb") as log:
-            run = subprocess.Popen([LAUNCHER, "--once"], env=lab.environment(instances[0], javas()[1]), stdout=log, stderr=log)
+            run = subprocess.Popen([LAUNCHER, "--once"], env=lab.environment(instances[0]), stdout=log, stderr=log)
         time.sleep(8)  # lets the pauses between rounds reach their maximum
         if peers_file.exists():
             sys.exit("it did not wait for a quorum")
@@ -262,14 +265,13 @@ def snapshot(lab: Lab, options: argparse.Namespace) -> list[Row]:
     url = f"http://{node['address']}:2379"
     fill(url, options.megabytes)
     bucket = lab.bucket()
-    java = javas()[1]
     file = lab.work / "reference.db"
     by_hand = f"etcdctl --endpoints {url} snapshot save {file} && aws --endpoint-url {bucket} s3 cp {file} s3://backups/reference"
     path = f"{Path(sys.executable).parent}:{os.environ[ETCD_OF_NEW_STACKS]}/bin:{os.environ['PATH']}"
     location = {"ETCD_AWS_SNAPSHOT_LOCATION": "s3://backups/etcd", "ETCD_AWS_SNAPSHOT_ENDPOINT": bucket}
     kinds = {
         "reference": (["sh", "-c", by_hand], {"PATH": path, "HOME": str(lab.work), **KEYS}),
-        "program": ([str(LAUNCHER), "snapshot", "save"], lab.environment(node, java, **location)),
+        "program": ([str(LAUNCHER), "snapshot", "save"], lab.environment(node, **location)),
     }
     for option, launcher in launchers_without(lab, options_of("snapshot")).items():
         kinds[f"without {option}"] = ([str(launcher), "snapshot", "save"], kinds["program"][1])
@@ -313,7 +315,7 @@ def defragment(lab: Lab, options: argparse.Namespace) -> list[Row]:
         return max(max(writer.took) for writer in writers)
 
     changes = [longest(change_leader) for _ in range(max(options.repetitions, 10))]
-    defrag = longest(lambda: measure([str(LAUNCHER), "defrag"], lab.environment(nodes[0], javas()[1])))
+    defrag = longest(lambda: measure([str(LAUNCHER), "defrag"], lab.environment(nodes[0])))
     detail = f"{defrag:.2f} s; leader changes {spread(changes)} s"
     return [Row(f"longest write while {options.megabytes} MB are defragmented", defrag / max(changes), "of leader change", detail)]
 
@@ -349,7 +351,7 @@ def page(lab: Lab, options: argparse.Namespace) -> list[Row]:
     """Measures the page's load on a node, and how long the page takes to show a lost node in the sandbox."""
     instances = lab.group(3)
     lab.etcds(instances)
-    with lab.program(instances[0], javas()[0]) as program:
+    with lab.program(instances[0]) as program:
         program.await_rounds(3, 60)
         connection = http.client.HTTPConnection(f"{instances[0]['address']}:2378")
 
@@ -392,13 +394,12 @@ def surroundings() -> dict[str, str]:
         return subprocess.run(command, cwd=ROOT, capture_output=True, text=True).stdout.strip()
 
     model = re.search(r"model name\s*: (.*)", Path("/proc/cpuinfo").read_text())
-    releases = [re.findall(r'JAVA_RUNTIME_VERSION="(.*)"', Path(java, "release").read_text()) for java in javas()]
     return {
         "date": time.strftime("%Y-%m-%d %H:%M UTC", time.gmtime()),
         "commit": line("git", "describe", "--always", "--dirty"),
         "machine": f"{os.cpu_count()} × {model[1] if model else os.uname().machine}, Linux {os.uname().release}",
         "load": " ".join(f"{load:.1f}" for load in os.getloadavg()),
-        "java": ", ".join(release[0] for release in releases if release),
+        "java": "".join(re.findall(r'JAVA_RUNTIME_VERSION="(.*)"', Path(JAVA, "release").read_text())),
         "aws": line(str(AWS_CLI), "--version") or line("aws", "--version"),
     }
 

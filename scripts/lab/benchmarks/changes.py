@@ -14,7 +14,7 @@ from statistics import median
 from typing import Any
 
 from benchmarks.etcd_client import healthy
-from benchmarks.lab import Lab, javas
+from benchmarks.lab import Lab
 from benchmarks.restore import QUOTA, UNIT, peak_memory, service, writes
 from benchmarks.rows import Row, compared, spread
 from benchmarks.workload import Recorded, Workload
@@ -58,7 +58,7 @@ class Run:
         settings: dict[str, Any] = self.settings | {"ETCD_AWS_SNAPSHOT_INTERVAL": quiet_interval()}
         if not recording:
             settings["ETCD_AWS_CHANGES_INTERVAL"] = "off"
-        with self.etcd(), self.lab.program(self.node, javas()[1], **settings) as program:
+        with self.etcd(), self.lab.program(self.node, **settings) as program:
             wait_until(lambda: any(self.home.glob("store/*/*/*.drilled")), "the first snapshot and its drill are done")
             wait_until(lambda: not recording or "recording the changes" in (self.lab.work / "program.log").read_text(), "it records")
             recorded = self.workload.beside(program, self.saved if recording else None)
@@ -80,7 +80,7 @@ class Run:
         shutil.rmtree(self.home / "data")
         for file in self.home.glob("peers*"):
             file.unlink()
-        environment = self.lab.environment(self.node, javas()[1], **self.settings)
+        environment = self.lab.environment(self.node, **self.settings)
         etcd = [word for word in self.etcd_command() if not word.startswith(("--name", "--initial-cluster"))]
         log = self.lab.work / "unit.log"
         with service(["sh", "-c", UNIT, str(LAUNCHER), *etcd], environment, log):

@@ -8,7 +8,7 @@ from pathlib import Path
 from statistics import median
 
 from benchmarks.changes import Run
-from benchmarks.lab import Lab, javas
+from benchmarks.lab import JAVA, Lab
 from benchmarks.rows import Row, measure, spread
 from support import JAR, LAUNCHER, ROOT, run
 
@@ -30,14 +30,14 @@ def add_earlier_snapshots(store: Path, total: int) -> None:
 
 def choice(lab: Lab, options: argparse.Namespace) -> list[Row]:
     rows = []
-    alone = [f"{javas()[1]}/bin/java", "-Xmx42m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-cp", f"{ROOT}/target/test-classes:{JAR}"]
+    alone = [f"{JAVA}/bin/java", "-Xmx42m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-cp", f"{ROOT}/target/test-classes:{JAR}"]
     for snapshots in (1440, 14_400):
         times = [float(run(*alone, "io.etcdaws.backup.restore.rules.LargeBackup", str(snapshots))) for _ in range(options.repetitions)]
         (node,) = lab.group(1)
         cluster = Run(lab, node, 1000)
         cluster.record(recording=True)
         add_earlier_snapshots(cluster.home / "store", snapshots)
-        listing = measure([str(LAUNCHER), "snapshot", "list", "--output", "json"], lab.environment(node, javas()[1], **cluster.settings))
+        listing = measure([str(LAUNCHER), "snapshot", "list", "--output", "json"], lab.environment(node, **cluster.settings))
         took, memory = cluster.restore()
         shutil.rmtree(cluster.home)
         rows += [

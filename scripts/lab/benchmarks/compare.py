@@ -7,7 +7,7 @@ from contextlib import ExitStack
 from statistics import median
 
 from benchmarks.etcd_client import Writer, fill
-from benchmarks.lab import Lab, javas
+from benchmarks.lab import Lab
 from benchmarks.rows import Row, spread
 from support import LAUNCHER, wait_until
 
@@ -30,7 +30,7 @@ def compare(lab: Lab, options: argparse.Namespace) -> list[Row]:
     lab.etcds(nodes)
     urls = [f"http://{node['address']}:2379" for node in nodes]
     fill(urls[0], options.megabytes)
-    environment = lab.environment(nodes[0], javas()[1])
+    environment = lab.environment(nodes[0])
 
     def run(command: str) -> str:
         return subprocess.run([LAUNCHER, command], env=environment, check=False, capture_output=True, text=True).stdout

@@ -26,7 +26,7 @@ from benchmarks.aged_backup import (
     name_time,
 )
 from benchmarks.etcd_client import fill, healthy
-from benchmarks.lab import KEYS, Lab, javas
+from benchmarks.lab import KEYS, Lab
 from benchmarks.restore import QUOTA, etcd_unit, peak_memory, service, writes
 from benchmarks.rows import Row, Run, compared, measure, spread
 from emulators.distant_bucket import BUCKET, Bucket, File
@@ -58,7 +58,7 @@ def real_backup(lab: Lab, megabytes: int = 0) -> AgedBackup:
     with service([*etcd_command(ETCD_OF_NEW_STACKS, node["id"], home / "data", host), QUOTA], {}, lab.work / "etcd.log"):
         wait_until(lambda: healthy(node["address"]), "etcd is healthy")
         fill(f"{host}:2379", max(1, megabytes))
-        measure([str(LAUNCHER), "snapshot", "save"], lab.environment(node, javas()[1], ETCD_AWS_SNAPSHOT_LOCATION=f"file://{home}/store"))
+        measure([str(LAUNCHER), "snapshot", "save"], lab.environment(node, ETCD_AWS_SNAPSHOT_LOCATION=f"file://{home}/store"))
     shutil.rmtree(home / "data")
     return AgedBackup(home / "store")
 
@@ -99,9 +99,9 @@ def new_node(lab: Lab, kind: str, backup: AgedBackup, files: dict[str, File], **
         if kind != "program":
             tree = releases.last().built()
             jar, launcher = tree / "target/etcd-aws.jar", tree / "scripts/etcd-aws"
-        environment = lab.environment(instance, javas()[1]) | settings
+        environment = lab.environment(instance) | settings
         environment |= {
-            "PATH": PATH, "JVM_JAR": str(jar), "JVM_ARCHIVE": str(lab.archive(javas()[1], jar)),
+            "PATH": PATH, "JVM_JAR": str(jar), "JVM_ARCHIVE": str(lab.archive(jar)),
             "ETCD_AWS_SNAPSHOT_ENDPOINT": stack.enter_context(bucket.serving(f"127.{lab.network}.255.2")),
             "ETCD_AWS_SNAPSHOT_LOCATION": f"s3://{BUCKET}", "ETCD_AWS_MANAGEMENT_ADDRESS": f"{instance['address']}:2378",
             "ETCD_AWS_ETCD_DATA_DIR": f"{home}/data", "ETCD_AWS_PEERS_FILE_PATH": f"{home}/peers",

@@ -31,6 +31,7 @@ from support import (
 )
 
 AWS_CLI = Path(sys.executable).with_name("aws")
+JAVA = os.environ["JAVA_25"]
 ARCHIVES = ROOT / "target/benchmark-archives"
 KEYS = {"AWS_ACCESS_KEY_ID": "lab", "AWS_SECRET_ACCESS_KEY": "lab"}
 
@@ -51,12 +52,12 @@ class Lab:
         # Includes the default bundle, so that the CLI reads as many certificates as with real AWS.
         (self.work / "bundle.pem").write_text(Path(botocore.__file__).with_name("cacert.pem").read_text() + (self.work / "aws.pem").read_text())
 
-    def trust(self, java: str) -> str:
-        """The option that makes this Java trust the emulated AWS."""
-        store = self.work / f"cacerts-{Path(java).name}"
+    def trust(self) -> str:
+        """The option that makes Java trust the emulated AWS."""
+        store = self.work / "cacerts"
         if not store.exists():
-            shutil.copy(Path(java) / "lib/security/cacerts", store)
-            run(f"{java}/bin/keytool", "-importcert", "-noprompt", "-file", self.work / "aws.pem", "-keystore", store, "-storepass", "changeit")
+            shutil.copy(Path(JAVA) / "lib/security/cacerts", store)
+            run(f"{JAVA}/bin/keytool", "-importcert", "-noprompt", "-file", self.work / "aws.pem", "-keystore", store, "-storepass", "changeit")
         return f"-Djavax.net.ssl.trustStore={store}"
 
     def start(self, command: list[str]) -> subprocess.Popen[bytes]:
@@ -93,7 +94,7 @@ class Lab:
         wait_until(lambda: subprocess.run(create, env=KEYS, capture_output=True).returncode == 0, "the S3 server answers")
         return url
 
-    def environment(self, node: dict[str, str], java: str, **more: str) -> dict[str, str]:
+    def environment(self, node: dict[str, str], **more: str) -> dict[str, str]:
         metadata = node["metadata"]
         peers_file = self.work / "etcd-peers"
         return {
@@ -101,26 +102,25 @@ class Lab:
             "AWS_ENDPOINT_URL": self.url, "AWS_CA_BUNDLE": str(self.work / "bundle.pem"),
             "AWS_EC2_METADATA_SERVICE_ENDPOINT": metadata, "METADATA": metadata,
             "ETCD_AWS_PEERS_FILE_PATH": str(peers_file), "PEERS_FILE": str(peers_file),
-            "ETCD_AWS_JAVA_HOME": java, "JVM_JAR": str(JAR), "JVM_SETTINGS": "/dev/null",
-            "JVM_ARCHIVE": str(self.archive(java)), "JVM_OPTIONS": self.trust(java), **KEYS, **more,
+            "ETCD_AWS_JAVA_HOME": JAVA, "JVM_JAR": str(JAR), "JVM_SETTINGS": "/dev/null",
+            "JVM_ARCHIVE": str(self.archive()), "JVM_OPTIONS": self.trust(), **KEYS, **more,
         }  # fmt: skip
 
     def forget_last_start(self) -> None:
         for file in self.work.glob("etcd-peers*"):
             file.unlink()
 
-    def archive(self, java: str, jar: Path = JAR) -> Path:
-        """The class archive for this Java, created on first use. It is kept until the jar changes."""
-        path = ARCHIVES / f"{Path(java).name}-{zlib.crc32(bytes(jar)):x}"
-        if not path.exists() or path.stat().st_mtime < jar.stat().st_mtime:
-            environment = {"PATH": os.environ["PATH"], "ETCD_AWS_JAVA_HOME": java, "JVM_JAR": str(jar), "JVM_ARCHIVE": str(path)}
-            subprocess.run([LAUNCHER, "--launcher-archive"], check=True, env=environment)
+    def archive(self, jar: Path = JAR) -> Path:
+        """The class archive for this jar, created on first use. It is kept until the jar or Java changes."""
+        path = ARCHIVES / f"{zlib.crc32(bytes(jar)):x}"
+        environment = {"PATH": os.environ["PATH"], "ETCD_AWS_JAVA_HOME": JAVA, "JVM_JAR": str(jar), "JVM_ARCHIVE": str(path)}
+        subprocess.run([LAUNCHER, "--launcher-archive"], check=True, env=environment)
         return path
 
     @contextmanager
-    def program(self, node: dict[str, str], java: str, launcher: Path = LAUNCHER, port: int = 2378, **more: str) -> Iterator[Program]:
+    def program(self, node: dict[str, str], launcher: Path = LAUNCHER, port: int = 2378, **more: str) -> Iterator[Program]:
         address = f"{node['address']}:{port}"
-        environment = self.environment(node, java, ETCD_AWS_MANAGEMENT_ADDRESS=address, **more)
+        environment = self.environment(node, ETCD_AWS_MANAGEMENT_ADDRESS=address, **more)
         with open(self.work / "program.log", "wb") as log:
             process = subprocess.Popen([launcher], env=environment, stdout=log, stderr=log)
         try:
@@ -160,8 +160,3 @@ class Program:
         """Seconds."""
         fields = Path(f"/proc/{self.process.pid}/stat").read_text().rsplit(") ", 1)[1].split()
         return (int(fields[11]) + int(fields[12])) / os.sysconf("SC_CLK_TCK")
-
-
-def javas() -> tuple[str, str]:
-    """A Java 17 and a Java 25."""
-    return os.environ["JAVA_17"], os.environ["JAVA_25"]

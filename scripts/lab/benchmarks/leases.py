@@ -9,7 +9,7 @@ from statistics import median
 
 from benchmarks.changes import Run
 from benchmarks.etcd_client import encode
-from benchmarks.lab import Lab, javas
+from benchmarks.lab import Lab
 from benchmarks.rows import Row, spread
 from benchmarks.workload import Recorded, Requests, Workload
 from support import JAR
@@ -37,7 +37,7 @@ def leases(lab: Lab, options: argparse.Namespace) -> list[Row]:
             (node,) = lab.group(1)
             run = Run(lab, node, LEASES)
             run.workload = Workload(node["address"], LEASES, leased_writes, CLIENTS, LEASES_PER_SECOND)
-            run.settings |= {"JVM_JAR": str(jar), "JVM_ARCHIVE": str(lab.archive(javas()[1], jar)), "ETCD_AWS_CHANGES_INTERVAL": "1s"}
+            run.settings |= {"JVM_JAR": str(jar), "JVM_ARCHIVE": str(lab.archive(jar)), "ETCD_AWS_CHANGES_INTERVAL": "1s"}
             recorded.append(run.record(recording=True))
             print(f"{jar}: {recorded[-1]}, load {os.getloadavg()[0]:.1f}", file=sys.stderr)
             shutil.rmtree(run.home)

@@ -10,7 +10,7 @@ from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
 from benchmarks.etcd_client import ask
-from benchmarks.lab import Lab, javas
+from benchmarks.lab import Lab
 from benchmarks.rows import Row, measure
 from support import LAUNCHER, wait_until
 
@@ -75,7 +75,7 @@ def namespace(lab: Lab, _options: argparse.Namespace) -> list[Row]:
     (node,) = lab.group(1)
     lab.etcds([node])
     url, location = f"http://{node['address']}:2379", f"file://{lab.work}/store"
-    with lab.program(node, javas()[1], ETCD_AWS_SNAPSHOT_LOCATION=location):
+    with lab.program(node, ETCD_AWS_SNAPSHOT_LOCATION=location):
         api = Kubernetes(lab, node["address"])
         wait_until(lambda: "recording the changes" in (lab.work / "program.log").read_text(), "the changes are recorded")
         api.call("POST", "namespaces", metadata={"name": "shop"})
@@ -85,7 +85,7 @@ def namespace(lab: Lab, _options: argparse.Namespace) -> list[Row]:
         api.call("DELETE", SHOP)
         wait_until(lambda: not api.has(SHOP), "the deletion has ended")
         ask(url, "kv/compaction", revision=ask(url, "maintenance/status")["header"]["revision"])
-        environment = lab.environment(node, javas()[1], ETCD_AWS_SNAPSHOT_LOCATION=location)
+        environment = lab.environment(node, ETCD_AWS_SNAPSHOT_LOCATION=location)
         with ThreadPoolExecutor(1) as background:
             start = time.perf_counter()
             command = background.submit(measure, [str(LAUNCHER), "undo", "--namespace", "shop", "--yes"], environment)

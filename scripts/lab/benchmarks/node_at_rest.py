@@ -16,7 +16,7 @@ from statistics import mean
 
 from werkzeug import Request, Response
 
-from benchmarks.lab import Lab, Program, javas
+from benchmarks.lab import JAVA, Lab, Program
 from benchmarks.rows import Row
 from emulators.cloudwatch_cbor import PATH, PROTOCOL, decode
 from server import listen, serve
@@ -59,11 +59,11 @@ class Node:
     def __init__(self, lab: Lab, name: str, launcher: Path, jar: Path, instance: dict[str, str], port: int, cloudwatch: CloudWatch) -> None:
         self.name, self.launcher = name, launcher
         home = lab.work / name
-        shutil.copytree(javas()[1], home / "java", ignore=shutil.ignore_patterns("jmods", "src.zip"))
+        shutil.copytree(JAVA, home / "java", ignore=shutil.ignore_patterns("jmods", "src.zip"))
         line = json.dumps({"MESSAGE": "audit {}", "__CURSOR": "s=1", "__REALTIME_TIMESTAMP": str(time.time_ns() // 1000)})
         write(home / "journalctl", f"#!/bin/bash\n[[ $* != *--follow* ]] || exec sleep infinity\necho '{line}'\n", 0o755)
         address = f"{instance['address']}:{port}"
-        common = lab.environment(instance, javas()[1]) | {
+        common = lab.environment(instance) | {
             "ETCD_AWS_JAVA_HOME": f"{home}/java", "JVM_JAR": str(jar), "JVM_ARCHIVE": f"{home}/archive", "PATH": f"{home}:/usr/bin:/bin",
             "ETCD_AWS_MANAGEMENT_ADDRESS": address, "ETCD_AWS_PEERS_FILE_PATH": f"{home}/peers",
         }  # fmt: skip
@@ -128,6 +128,6 @@ def rest(lab: Lab, options: argparse.Namespace) -> list[Row]:
         periodic, audit = (proportional_memory(each.process.pid) for each in (node.periodic, node.audit))
         memory_details.append(f"{node.name} {peaks[-1]:.0f} MB; at the end: periodic mode {periodic:.0f}, audit {audit:.0f}")
     return [
-        Row("all processes at rest, CPU time in a minute, JDK 25", cpu[0], "s", ". ".join(cpu_details)),
-        Row("all processes at rest, peak of PSS, JDK 25", peaks[0], "MB", ". ".join(memory_details)),
+        Row("all processes at rest, CPU time in a minute", cpu[0], "s", ". ".join(cpu_details)),
+        Row("all processes at rest, peak of PSS", peaks[0], "MB", ". ".join(memory_details)),
     ]

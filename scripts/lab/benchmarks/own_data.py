@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import argparse
 
-from benchmarks.lab import Lab, javas
+from benchmarks.lab import Lab
 from benchmarks.rows import Row, Run, compared, measure
 from support import JAR, LAUNCHER
 from tools import releases
@@ -14,9 +14,9 @@ def own_data(lab: Lab, options: argparse.Namespace) -> list[Row]:
     """Measures one-shot mode on a stopped member of three, alternating with the last release."""
     instances = lab.group(3)
     etcd, *_ = lab.etcds(instances)
-    java, last = javas()[1], releases.last().built()
+    last = releases.last().built()
     kinds = {
-        kind: ([str(launcher), "--once"], lab.environment(instances[0], java, JVM_JAR=str(jar), JVM_ARCHIVE=str(lab.archive(java, jar))))
+        kind: ([str(launcher), "--once"], lab.environment(instances[0], JVM_JAR=str(jar), JVM_ARCHIVE=str(lab.archive(jar))))
         for kind, launcher, jar in (("reference", last / "scripts/etcd-aws", last / "target/etcd-aws.jar"), ("program", LAUNCHER, JAR))
     }
     for _, environment in kinds.values():

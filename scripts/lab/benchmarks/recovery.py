@@ -12,7 +12,7 @@ from pathlib import Path
 from statistics import median
 
 from benchmarks.etcd_client import ask, encode, healthy, put
-from benchmarks.lab import Lab, javas
+from benchmarks.lab import Lab
 from benchmarks.restore import etcd_unit, service, writes
 from benchmarks.rows import Row, spread
 from server import Aws
@@ -46,7 +46,7 @@ class RecoveringGroup:
         machine = self.stack.enter_context(ExitStack())
         home = Path(machine.enter_context(tempfile.TemporaryDirectory(dir=self.lab.work)))
         paths = {"ETCD_AWS_ETCD_DATA_DIR": f"{home}/data", "ETCD_AWS_PEERS_FILE_PATH": f"{home}/peers"}
-        environment = self.lab.environment(node, javas()[1], ETCD_AWS_MANAGEMENT_ADDRESS=f"{node['address']}:2378", **paths, **self.settings)
+        environment = self.lab.environment(node, ETCD_AWS_MANAGEMENT_ADDRESS=f"{node['address']}:2378", **paths, **self.settings)
         machine.enter_context(service([str(LAUNCHER)], environment, self.log(node)))
         machine.enter_context(service(etcd_unit(node, home), environment, self.lab.work / f"{node['id']}.log"))
         return machine

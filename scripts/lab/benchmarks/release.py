@@ -6,7 +6,7 @@ import subprocess
 from contextlib import ExitStack
 
 from benchmarks import changes
-from benchmarks.lab import Lab, javas
+from benchmarks.lab import Lab
 from benchmarks.rows import Row, Run, compared, measure
 from support import JAR, LAUNCHER
 from tools import releases
@@ -19,37 +19,34 @@ def release(lab: Lab, options: argparse.Namespace) -> list[Row]:
     lab.etcds(instances)
     launchers = {kind: home / "scripts/etcd-aws" for kind, home in released.items()} | {"program": LAUNCHER}
     jars = {kind: home / "target/etcd-aws.jar" for kind, home in released.items()} | {"program": JAR}
-    rows = []
-    for name, java in zip(("17", "25"), javas(), strict=True):
-        settings = {
-            kind: {"JVM_JAR": str(jar), "JVM_ARCHIVE": f"{lab.work}/{kind}-{name}", "ETCD_AWS_PEERS_FILE_PATH": f"{lab.work}/etcd-peers-{kind}"}
-            for kind, jar in jars.items()
+    settings = {
+        kind: {"JVM_JAR": str(jar), "JVM_ARCHIVE": f"{lab.work}/{kind}-archive", "ETCD_AWS_PEERS_FILE_PATH": f"{lab.work}/etcd-peers-{kind}"}
+        for kind, jar in jars.items()
+    }
+    environments = {kind: lab.environment(instances[0], **settings[kind]) for kind in launchers}
+    runs: dict[str, list[Run]] = {"reference": [], "program": []}
+    for kind, launcher in launchers.items():
+        subprocess.run([launcher, "--launcher-archive"], check=True, env=environments[kind])
+    for _ in range(options.repetitions):
+        for kind, each in runs.items():
+            lab.forget_last_start()
+            each.append(measure([str(launchers[kind]), "--once"], environments[kind]))
+    with ExitStack() as stack:
+        quick = {"ETCD_AWS_RECONCILE_INTERVAL": "100ms", "ETCD_AWS_AWS_SCAN_MAX_AGE": "1ms"}
+        programs = {
+            kind: stack.enter_context(lab.program(instances[0], launcher, port, **quick, **settings[kind]))
+            for port, (kind, launcher) in enumerate(launchers.items(), 2400)
         }
-        environments = {kind: lab.environment(instances[0], java, **settings[kind]) for kind in launchers}
-        runs: dict[str, list[Run]] = {"reference": [], "program": []}
-        for kind, launcher in launchers.items():
-            subprocess.run([launcher, "--launcher-archive"], check=True, env=environments[kind])
-        for _ in range(options.repetitions):
-            for kind, each in runs.items():
-                lab.forget_last_start()
-                each.append(measure([str(launchers[kind]), "--once"], environments[kind]))
-        with ExitStack() as stack:
-            quick = {"ETCD_AWS_RECONCILE_INTERVAL": "100ms", "ETCD_AWS_AWS_SCAN_MAX_AGE": "1ms"}
-            programs = {
-                kind: stack.enter_context(lab.program(instances[0], java, launcher, port, **quick, **settings[kind]))
-                for port, (kind, launcher) in enumerate(launchers.items(), 2400)
-            }
-            for program in programs.values():
-                program.await_rounds(200, 600, 5)
-            cpu = {kind: [1000 * program.cpu() / program.rounds()[0]] for kind, program in programs.items()}
-            memory = {kind: [program.resident()] for kind, program in programs.items()}
-        rows += [
-            compared(f"one-shot, wall time, JDK {name}", "program", {kind: [run.wall for run in each] for kind, each in runs.items()}),
-            compared(f"one-shot, memory, JDK {name}", "program", {kind: [run.resident for run in each] for kind, each in runs.items()}, "MB"),
-            compared(f"periodic mode, CPU time per round, JDK {name}", "program", cpu, "ms"),
-            compared(f"periodic mode, memory, JDK {name}", "program", memory, "MB"),
-        ]
-    return rows
+        for program in programs.values():
+            program.await_rounds(200, 600, 5)
+        cpu = {kind: [1000 * program.cpu() / program.rounds()[0]] for kind, program in programs.items()}
+        memory = {kind: [program.resident()] for kind, program in programs.items()}
+    return [
+        compared("one-shot, wall time", "program", {kind: [run.wall for run in each] for kind, each in runs.items()}),
+        compared("one-shot, memory", "program", {kind: [run.resident for run in each] for kind, each in runs.items()}, "MB"),
+        compared("periodic mode, CPU time per round", "program", cpu, "ms"),
+        compared("periodic mode, memory", "program", memory, "MB"),
+    ]
 
 
 def release_backup(lab: Lab, options: argparse.Namespace) -> list[Row]:
@@ -62,7 +59,7 @@ def release_backup(lab: Lab, options: argparse.Namespace) -> list[Row]:
         for kind, jar in jars.items():
             (node,) = lab.group(1)
             run = changes.Run(lab, node, options.revisions)
-            run.settings |= {"JVM_JAR": str(jar), "JVM_ARCHIVE": str(lab.archive(javas()[1], jar))}
+            run.settings |= {"JVM_JAR": str(jar), "JVM_ARCHIVE": str(lab.archive(jar))}
             recording[kind].append(run.record(recording=True).cpu_seconds)
             restoring[kind].append(run.restore()[0])
             shutil.rmtree(run.home)

@@ -15,7 +15,7 @@ from pathlib import Path
 from statistics import median
 
 from benchmarks.etcd_client import ask, encode, fill, put
-from benchmarks.lab import KEYS, Lab, javas
+from benchmarks.lab import KEYS, Lab
 from benchmarks.rows import Row, compared, spread
 from server import Aws
 from support import ETCD_OF_NEW_STACKS, JAR, LAUNCHER, etcd_command, wait_until
@@ -68,7 +68,7 @@ class Disaster:
         (old,) = lab.group(1)
         (etcd,) = lab.etcds([old | {"id": "i-0000dead"}])
         fill(f"http://{old['address']}:2379", megabytes)
-        environment = lab.environment(old, javas()[1], ETCD_AWS_SNAPSHOT_LOCATION=self.location, **self.settings)
+        environment = lab.environment(old, ETCD_AWS_SNAPSHOT_LOCATION=self.location, **self.settings)
         said = subprocess.run([LAUNCHER, "snapshot", "save"], env=environment, check=True, stdout=subprocess.PIPE, text=True).stdout
         self.snapshot: str = re.findall(r"saved (\S+)", said)[0]
         etcd.kill()
@@ -103,7 +103,7 @@ class Disaster:
 
     def go_back(self, jar: Path) -> float:
         """The seconds until the first write, if this jar takes the serving cluster back to the snapshot."""
-        archive = self.lab.archive(javas()[1], jar)
+        archive = self.lab.archive(jar)
         with self.group() as (address, environment):
             subprocess.run([*RESTORE, "latest"], env=environment, stdout=sys.stderr, check=True)
             url = f"http://{address}:2379"
@@ -125,7 +125,7 @@ class Disaster:
         """Starts the two services of a node, and waits until it misses the old cluster."""
         home = Path(stack.enter_context(tempfile.TemporaryDirectory(dir=self.lab.work)))
         paths = {"ETCD_AWS_ETCD_DATA_DIR": f"{home}/data", "ETCD_AWS_PEERS_FILE_PATH": f"{home}/peers"}
-        environment = self.lab.environment(node, javas()[1], ETCD_AWS_MANAGEMENT_ADDRESS=f"{node['address']}:2378", **paths, **self.settings)
+        environment = self.lab.environment(node, ETCD_AWS_MANAGEMENT_ADDRESS=f"{node['address']}:2378", **paths, **self.settings)
         log = self.lab.work / f"{node['id']}.log"
         stack.enter_context(service([str(LAUNCHER)], environment, home / "periodic.log"))
         stack.enter_context(service(etcd_unit(node, home), environment, log))

@@ -4,7 +4,7 @@ import argparse
 from statistics import median
 
 from benchmarks.etcd_client import ask, encode
-from benchmarks.lab import Lab, javas
+from benchmarks.lab import Lab
 from benchmarks.rows import Row, measure, spread
 from benchmarks.usage import fill_keys
 from support import LAUNCHER
@@ -18,7 +18,7 @@ def undo(lab: Lab, options: argparse.Namespace) -> list[Row]:
     lab.etcds([node])
     url = f"http://{node['address']}:2379"
     fill_keys(url, KEYS, lambda number: f"{PREFIX}{number:016x}")
-    environment = lab.environment(node, javas()[1])
+    environment = lab.environment(node)
     keys = {"key": encode(PREFIX.encode()), "range_end": encode(b"/undo0")}
     dry, real = [], []
     for _ in range(min(options.repetitions, 3)):

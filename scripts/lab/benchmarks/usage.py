@@ -7,7 +7,7 @@ from concurrent.futures import ThreadPoolExecutor
 from statistics import median
 
 from benchmarks.etcd_client import ask, encode
-from benchmarks.lab import Lab, javas
+from benchmarks.lab import Lab
 from benchmarks.rows import Row, compared, measure, spread
 from support import LAUNCHER
 
@@ -44,7 +44,7 @@ def usage(lab: Lab, options: argparse.Namespace) -> list[Row]:
         (node,) = lab.group(1)
         (etcd,) = lab.etcds([node])
         fill_keys(f"http://{node['address']}:2379", keys, name)
-        environment = lab.environment(node, javas()[1], **location)
+        environment = lab.environment(node, **location)
         runs = []
         for _ in range(min(options.repetitions, 3)):
             file.unlink(missing_ok=True)
