@@ -4,21 +4,22 @@
 #   docker build -f Containerfile -t etcd-aws .
 #   docker run --read-only --cap-drop=all -v /etc/sysconfig/:/etc/sysconfig/ etcd-aws [--once]
 #
-# JDK_IMAGE  an image with a JDK 17 or newer, whose glibc is not newer than that of BASE_IMAGE
+# JDK_IMAGE  an image with a JDK 25 or newer, whose glibc is not newer than that of BASE_IMAGE
 # BASE_IMAGE any image with glibc and libstdc++; no shell is required
-ARG JDK_IMAGE=docker.io/library/eclipse-temurin:17-jdk-jammy
+ARG JDK_IMAGE=docker.io/library/eclipse-temurin:25-jdk-noble
 ARG BASE_IMAGE=gcr.io/distroless/cc-debian13
 
 FROM ${JDK_IMAGE} AS runtime
-ARG MODULES=java.base,java.logging,java.naming,java.xml,jdk.crypto.ec,jdk.unsupported
-RUN jlink --add-modules "$MODULES" --strip-java-debug-attributes --no-header-files --no-man-pages --compress=2 \
+ARG MODULES=java.base,java.logging,java.naming,java.xml,jdk.unsupported
+RUN jlink --add-modules "$MODULES" --strip-java-debug-attributes --no-header-files --no-man-pages --compress=zip-6 \
         --output /opt/etcd-aws/java \
     && /opt/etcd-aws/java/bin/java -Xshare:dump -XX:+UseSerialGC >/dev/null
 COPY target/etcd-aws.jar /opt/etcd-aws/
 # A class archive saves memory and halves the start time. As in scripts/etcd-aws, a rehearsal on a loopback address creates it.
-# It is valid only for this Java and this jar at these paths.
-RUN /opt/etcd-aws/java/bin/java -XX:ArchiveClassesAtExit=/opt/etcd-aws/classes.jsa -XX:TieredStopAtLevel=1 \
-        -XX:+UseSerialGC -Xlog:disable -cp /opt/etcd-aws/etcd-aws.jar io.etcdaws.startup.Rehearsal >/tmp/rehearsal.log 2>&1 \
+# It is valid only for this Java and this jar at these paths. It must have no machine code, because the image runs on other processors.
+RUN /opt/etcd-aws/java/bin/java -XX:AOTCacheOutput=/opt/etcd-aws/classes.jsa -XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching \
+        -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xms12m -Xmx40m -Xlog:disable \
+        -cp /opt/etcd-aws/etcd-aws.jar io.etcdaws.startup.Rehearsal >/tmp/rehearsal.log 2>&1 \
     || { cat /tmp/rehearsal.log >&2; exit 1; }
 # The health check, because the image has no curl.
 RUN mkdir -p /source \
@@ -53,4 +54,4 @@ HEALTHCHECK --interval=60s --timeout=10s --start-period=60s \
 ENV MALLOC_ARENA_MAX=1
 # Without a locale, Java cannot use paths that are not ASCII.
 ENV LC_ALL=C.UTF-8
-ENTRYPOINT ["/opt/etcd-aws/java/bin/java", "-XX:SharedArchiveFile=/opt/etcd-aws/classes.jsa", "-Xlog:disable", "-Xlog:all=off", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xms8m", "-Xmx40m", "-XX:MaxNewSize=8m", "-XX:ReservedCodeCacheSize=16m", "-XX:MinHeapFreeRatio=10", "-XX:MaxHeapFreeRatio=20", "-XX:+IgnoreUnrecognizedVMOptions", "-XX:+UnlockExperimentalVMOptions", "-XX:TrimNativeHeapInterval=10000", "-XX:+UnlockDiagnosticVMOptions", "-XX:ArchiveRelocationMode=0", "-XX:+ExitOnOutOfMemoryError", "-jar", "/opt/etcd-aws/etcd-aws.jar"]
+ENTRYPOINT ["/opt/etcd-aws/java/bin/java", "-XX:AOTCache=/opt/etcd-aws/classes.jsa", "-Xlog:disable", "-Xlog:all=off", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xms12m", "-Xmx40m", "-XX:MaxNewSize=8m", "-XX:ReservedCodeCacheSize=16m", "-XX:MinHeapFreeRatio=10", "-XX:MaxHeapFreeRatio=20", "-XX:+IgnoreUnrecognizedVMOptions", "-XX:TrimNativeHeapInterval=10000", "-XX:+UnlockDiagnosticVMOptions", "-XX:-AOTAdapterCaching", "-XX:ArchiveRelocationMode=0", "-XX:+ExitOnOutOfMemoryError", "-jar", "/opt/etcd-aws/etcd-aws.jar"]

@@ -6,6 +6,7 @@ import re
 import shlex
 import shutil
 import stat
+import subprocess
 import tempfile
 import unittest
 from pathlib import Path
@@ -13,7 +14,7 @@ from typing import Any
 
 from runbooks import block
 from server import MOTO, Aws, aws_cli_settings, listen, serve
-from support import JAR, ROOT, DirectoryTest, run, write
+from support import ETCD_OF_NEW_STACKS, JAR, ROOT, DirectoryTest, etcd_command, run, wait_until, write
 
 IMAGE = "localhost/etcd-aws-test"
 ANCESTOR_PAGE = ROOT / "docs/install/from-etcd-aws-cluster.md"
@@ -123,6 +124,30 @@ class ImageTest(DirectoryTest):
         file = self.directory / "etcd-peers"
         self.assertIn("ETCD_INITIAL_CLUSTER_STATE=new", file.read_text())
         self.assertEqual((NOBODY, 0o644), (file.stat().st_uid, stat.S_IMODE(file.stat().st_mode)))
+
+    def test_periodicModeAndItsHealthCheckFitInto128MiB(self) -> None:
+        instance = self.aws.instances[0]
+        name = podman(
+            "run", "--detach", "--no-healthcheck", "--read-only", "--cap-drop=all", "--user", "0", "--memory", MEMORY, "--memory-swap", MEMORY,
+            "--volume", f"{self.directory}:/etc/sysconfig/",
+            "--env", "ETCD_AWS_BOOTSTRAP_STABLE_MARGIN=1s", "--env", "ETCD_AWS_RECONCILE_INTERVAL=100ms", "--env", "ETCD_AWS_AWS_SCAN_MAX_AGE=1ms",
+            "--env", f"AWS_ENDPOINT_URL={self.aws.url}", "--env", f"AWS_EC2_METADATA_SERVICE_ENDPOINT={instance['metadata']}",
+            "--env", f"ETCD_AWS_MANAGEMENT_ADDRESS={instance['address']}:2378", IMAGE,
+        ).split()[-1]  # fmt: skip
+        self.addCleanup(podman, "rm", "--force", name)
+        wait_until((self.directory / "etcd-peers").exists, lambda: f"the peers file is written: {podman('logs', name)}", 180)
+        etcd = subprocess.Popen(etcd_command(ETCD_OF_NEW_STACKS, instance["id"], self.directory / "data", f"http://{instance['address']}"))
+        self.addCleanup(etcd.wait)
+        self.addCleanup(etcd.kill)
+        pages = f"http://{instance['address']}:2378"
+
+        def rounds() -> float:
+            return sum(map(float, re.findall(r"(?m)^etcd_aws_round_duration_seconds_count (\S+)$", run("curl", "-s", f"{pages}/metrics", code=None))))
+
+        wait_until(lambda: rounds() > 200, lambda: f"200 rounds have run: {podman('logs', '--tail=20', name)}", 300)
+        podman("exec", name, *health_check()[1:-1], f"{pages}/health/ready")
+        self.assertEqual("true false", podman("inspect", "--format={{.State.Running}} {{.State.OOMKilled}}", name).strip())
+        print("memory of periodic mode:", podman("stats", "--no-stream", "--format={{.MemUsage}}", name))
 
     def test_aDirectoryOwnedByRootRequiresRootButNoCapability(self) -> None:
         self.assertIn("etcd-peers", self.once(code=8))

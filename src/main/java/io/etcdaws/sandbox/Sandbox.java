@@ -232,10 +232,7 @@ public final class Sandbox {
         Path jar = Path.of(URI.create(location.toString()));
         require(Files.isRegularFile(jar), "the sandbox requires the packaged jar: java -jar etcd-aws.jar sandbox");
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-        // Scala's library uses sun.misc.Unsafe, which causes a warning in newer Java versions.
-        List<String> quiet =
-                Runtime.version().feature() >= 23 ? List.of("--sun-misc-unsafe-memory-access=allow") : List.of();
-        return Stream.of(List.of(java), SMALL, quiet, archive(), List.of("-jar", jar.toString()))
+        return Stream.of(List.of(java), SMALL, archive(), List.of("-jar", jar.toString()))
                 .flatMap(List::stream)
                 .toList();
     }
@@ -244,8 +241,7 @@ public final class Sandbox {
     private static List<String> archive() {
         return ProcessHandle.current().info().arguments().stream()
                 .flatMap(Stream::of)
-                .filter(argument ->
-                        argument.startsWith("-XX:SharedArchiveFile=") || argument.startsWith("-XX:AOTCache="))
+                .filter(argument -> argument.startsWith("-XX:AOTCache="))
                 .toList();
     }
 }

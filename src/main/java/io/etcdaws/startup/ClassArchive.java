@@ -23,8 +23,8 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * The class archive for a {@link Relaunch}. It is stored beside the jar. It is worth its code while it saves a fifth of the time: in the
- * benchmark's row {@code once}, it saves 21 % of the wall time and 29 % of the CPU time.
+ * The class archive for a {@link Relaunch}. It is stored beside the jar. It is worth its code while it saves a fifth
+ * of the time, which the benchmark's row {@code once} measures.
  *
  * @param file its name changes with the jar and with Java, because it is only valid for both
  */
@@ -35,12 +35,13 @@ record ClassArchive(Path jar, Path file) {
                 jar.toString(),
                 Files.size(jar),
                 Files.getLastModifiedTime(jar).toMillis(),
+                System.getProperty("java.vendor"),
                 Runtime.version().toString());
         return new ClassArchive(jar, Path.of(jar + "." + Integer.toHexString(version) + ".jsa"));
     }
 
     List<String> options() {
-        return isTrusted(directory()) && isTrusted(file) ? List.of("-XX:SharedArchiveFile=" + file) : List.of();
+        return isTrusted(directory()) && isTrusted(file) ? List.of("-XX:AOTCache=" + file) : List.of();
     }
 
     /** Whether only root or this user can change it. An archive contains code. */
@@ -84,7 +85,7 @@ record ClassArchive(Path jar, Path file) {
     }
 
     private void deleteOlderOnes() throws IOException {
-        try (DirectoryStream<Path> older = Files.newDirectoryStream(directory(), jar.getFileName() + ".*.jsa")) {
+        try (DirectoryStream<Path> older = Files.newDirectoryStream(directory(), jar.getFileName() + ".*.jsa*")) {
             for (Path each : older) {
                 Files.deleteIfExists(each);
             }
@@ -95,7 +96,7 @@ record ClassArchive(Path jar, Path file) {
     private void create() throws IOException {
         Path draft = Path.of(jar + ".draft-" + ProcessHandle.current().pid() + ".jsa");
         List<String> command =
-                Relaunch.java("-XX:ArchiveClassesAtExit=" + draft, "-cp", jar.toString(), Rehearsal.class.getName());
+                Relaunch.java("-XX:AOTCacheOutput=" + draft, "-cp", jar.toString(), Rehearsal.class.getName());
         if (ChildProcess.run(silently(command), Duration.ofMinutes(30), "The next start tries again")
                         .exitCode()
                 == 0) {

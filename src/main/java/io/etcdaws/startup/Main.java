@@ -26,6 +26,7 @@ public final class Main {
         }
         ChildProcess.startWithoutHelper();
         Relaunch.run(List.of(arguments)).ifPresent(System::exit);
+        UnsafeWarning.suppress();
         ProcessExit.exit(run(System.getenv(), arguments), TIME_FOR_HOOKS);
     }
 

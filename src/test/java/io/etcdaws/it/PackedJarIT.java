@@ -64,8 +64,19 @@ class PackedJarIT extends WholeProgramTest {
     }
 
     @Test
-    void runsWithoutItsLauncher() {
-        groupOf(1).node(0).startPlainly("--once").await(LabNode.LIMIT).succeeded();
+    void runsWithoutItsLauncherAndWithoutWarningsOfJava() throws IOException {
+        LabNode node = groupOf(1).node(0);
+        // Only --once starts a second Java.
+        for (String command : List.of("plan", "--once")) {
+            Running run = node.startPlainly(command);
+            run.await(LabNode.LIMIT).succeeded();
+
+            assertEquals(
+                    List.of(),
+                    Files.readAllLines(run.stderr()).stream()
+                            .filter(line -> line.startsWith("WARNING:"))
+                            .toList());
+        }
     }
 
     @ParameterizedTest

@@ -22,7 +22,7 @@ public record Terminal(InputStream input, PrintStream results, PrintStream error
         return new PrintStream(new FileOutputStream(stream), true, StandardCharsets.UTF_8);
     }
 
-    /** Whether a person watches. From Java 22 to 24, Java claims a console also for pipes, so the file itself is examined. */
+    /** Whether a person watches. Java's console says nothing about the standard error, so the file itself is examined. */
     private static boolean isWatched() {
         try {
             return Path.of("/proc/self/fd/2").toRealPath().toString().matches("/dev/(pts/|tty).*");

@@ -236,9 +236,8 @@ public final class Fibers implements Threads.Scheduler, AutoCloseable {
             toFiber.acquireUninterruptibly();
         }
 
-        @SuppressWarnings("deprecation") // Java 17 has no threadId
         long processorNanos() {
-            return ManagementFactory.getThreadMXBean().getThreadCpuTime(thread.getId());
+            return ManagementFactory.getThreadMXBean().getThreadCpuTime(thread.threadId());
         }
     }
 }
