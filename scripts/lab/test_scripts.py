@@ -65,7 +65,7 @@ class BundleTest(DirectoryTest):
     def test_theSameContentGivesTheSameBundle(self) -> None:
         for package in ("etcd-aws_1_all.deb", "etcd-aws-1.noarch.rpm"):
             (self.directory / package).write_text(package)
-        java = archive(self.directory / "java.tar.gz", "jdk-17/bin/java", b"java")
+        java = archive(self.directory / "java.tar.gz", "jdk-25/bin/java", b"java")
         sums = {run(SCRIPTS / "deploy", "bundle", f"{self.directory}/{name}", "--packages", self.directory, "--java", java).split()[0] for name in ("a", "b")}
         self.assertEqual(1, len(sums))
         run("tar", "-xzf", f"{self.directory}/a", "-C", self.directory)

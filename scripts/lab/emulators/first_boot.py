@@ -58,7 +58,7 @@ Provides: bash, /bin/sh, /usr/bin/curl, iproute, openssl, systemd, util-linux
 %description
 %files
 """
-JAVA_CONTROL = "Package: default-jre-headless\nVersion: 1\nArchitecture: all\nMaintainer: nobody\nDescription: The Java of the distribution\n"
+JAVA_CONTROL = "Package: openjdk-25-jre-headless\nVersion: 1\nArchitecture: all\nMaintainer: nobody\nDescription: The Java of the distribution\n"
 
 
 def hosts_of(*buckets: str) -> list[str]:
@@ -232,7 +232,7 @@ class Account(CloudInitAccount):
         package, mirror = self.work / "java", self.layer / "srv/mirror"
         write(package / "DEBIAN/control", JAVA_CONTROL)
         (package / "usr/lib/jvm").mkdir(parents=True)
-        (package / "usr/lib/jvm/default-java").symlink_to("/srv/java")
+        (package / "usr/lib/jvm/java-25-openjdk").symlink_to("/srv/java")
         mirror.mkdir(parents=True)
         run("dpkg-deb", "--build", package, deb := mirror / "java.deb")
         write(mirror / "Packages", f"{JAVA_CONTROL}Filename: ./java.deb\nSize: {deb.stat().st_size}\nSHA256: {sha256(deb)}\n")

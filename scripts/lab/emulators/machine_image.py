@@ -22,7 +22,7 @@ QUICKER_FILE = "/usr/local/lib/systemd/system/{}.service.d/quicker.conf"
 # Unit overrides that save time on machines from the image: etcd restarts sooner, and the class archive is copied.
 QUICKER = {
     "etcd": "RestartSec=500ms",
-    "etcd-aws-archive": "ExecStart=\nExecStart=/bin/cp /root/classes.jsa /var/cache/etcd-aws/",
+    "etcd-aws-archive": "ExecStart=\nExecStart=/bin/cp -au /root/archive/. /var/cache/etcd-aws/",
 }
 
 
@@ -69,7 +69,7 @@ def install_package(machine: Machine, package: Path) -> None:
 
 
 def image_disks() -> str:
-    """The layers of a disk with etcd-aws, the etcd of new stacks and its archive, and Java 25 for fast starts."""
+    """The layers of a disk with etcd-aws, the etcd of new stacks and its archive, and the Java of a bundle."""
     base = f"{build_once('java', copy_java)}:{ROOTFS}"
     return f"{build_once('image', functools.partial(build_image, base))}:{base}"
 
@@ -86,7 +86,7 @@ def build_image(base: str, image: Path) -> None:
         machine.put(release.archive, ETCD_ARCHIVE)
         install_package(machine, DEB)
         machine.run("etcd-aws", "setup", "--no-start", "--no-tls", *release.setup_options())
-        machine.run("cp", "/var/cache/etcd-aws/classes.jsa", "/root")
+        machine.run("cp", "-a", "/var/cache/etcd-aws", "/root/archive")
         for unit, lines in QUICKER.items():
             machine.write(f"[Service]\n{lines}\n", QUICKER_FILE.format(unit))
         machine.take_image(image)

@@ -64,11 +64,12 @@ class ScratchRoot:
         run("cp", "-a", *copied, self.files / "sources")
         shutil.copytree(sources / "src/main/packaging", self.files / "sources/src/main/packaging")
         self.write("/sources/target/etcd-aws.jar", "")
-        self.write("/stubs/release", 'JAVA_VERSION="17"\n')
+        self.write("/stubs/release", 'JAVA_VERSION="25"\n')
         self.write("/real/etcd-aws.jar", "")
         self.write("/calls", "", 0o666)
         for name, commands in STUBS.items():
             self.stub(name, commands)
+        self.run("ln -sf /stubs/bin/java /usr/local/bin")  # for the packages, which search the PATH of systemd
         self.run("rm -rf /run/systemd /etc/etcd-aws /opt/etcd-aws /var/{lib,cache}/etcd* {/etc,/usr/lib}/systemd/system/etcd* /usr/local/bin/etcd*")
 
     def close(self) -> None:

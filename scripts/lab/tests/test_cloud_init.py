@@ -86,12 +86,12 @@ class FirstBootTest(unittest.TestCase):
             self.assertIn("/opt/etcd-aws/java ", node.run("etcd-aws", "--launcher-java"))
 
     def test_theAptBranchWaitsForTheLockAndInstallsJavaIfTheBundleHasNone(self) -> None:
-        with self.account(BUNDLE) as account:
+        with self.account(BUNDLE, rootfs=os.environ["DEPLOY_DEBIAN_13_ROOTFS"]) as account:
             account.offer_java_to_apt()
             account.hold_lock("/var/lib/dpkg/lock-frontend")
             node = account.launch(self.disk)
             self.assert_serves(account, node)
-            self.assertIn("/usr/lib/jvm/default-java ", node.run("etcd-aws", "--launcher-java"))
+            self.assertIn("/usr/lib/jvm/java-25-openjdk ", node.run("etcd-aws", "--launcher-java"))
 
     def test_debian13ServesAndReportsItsMetrics(self) -> None:
         with self.account(bundle_with_java(), rootfs=os.environ["DEPLOY_DEBIAN_13_ROOTFS"]) as account:
@@ -119,8 +119,7 @@ class FirstBootTest(unittest.TestCase):
             self.assert_fails(account, account.launch(self.disk), "cannot unpack s3://bucket/bundle.tar.gz: .*checksum did NOT match")
 
     def test_aVolumeWithAFileSystemIsKeptAndTheReasonOutlivesTheInstance(self) -> None:
-        with self.account(BUNDLE) as account:
-            account.offer_java_to_apt()
+        with self.account(bundle_with_java()) as account:
             run("mkfs.ext4", "-q", "-L", "other", self.disk)
             self.assert_fails(account, account.launch(self.disk), "exactly one blank disk, but found 0")
             self.assertEqual("other\n", run("blkid", "-p", "-o", "value", "-s", "LABEL", self.disk))

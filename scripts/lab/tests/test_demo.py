@@ -103,9 +103,9 @@ class DemoTest(DirectoryTest):
         self.assertRegex(self.start(code=1, ETCD_37="/gone"), r"has 11.0\n.*mvn fails: Unrecognized VM option\n.*missing: /gone.*\n\Z")
 
     def test_anOldJavaIsNamedBesideANewCompiler(self):
-        self.stub("bin/java", """echo 'openjdk version "11.0.2"'""")
+        self.stub("bin/java", """echo 'openjdk version "17.0.9"'""")
         self.machine()
-        self.assertEqual("demo: missing: Java 17 or newer. This machine has 11.0\n", self.start(code=1))
+        self.assertRegex(self.start(code=1), r"\Ademo: missing: Java 25 or newer \(apt: openjdk-25-.*\). This machine has 17.0\n\Z")
 
     def test_aCacheAndACloneThatCannotBeWrittenAreNamedFirst(self):
         self.machine()

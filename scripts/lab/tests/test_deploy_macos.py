@@ -30,7 +30,7 @@ class MacOsTest(OperatorTest):
         self.assertEqual("CREATE_COMPLETE", self.aws.stack("etcd").status)
 
     def test_etcdIsUnpackedForTheCheckOfSettings(self) -> None:
-        write(self.directory / "jdk/release", 'JAVA_VERSION="17"\n')
+        write(self.directory / "jdk/release", 'JAVA_VERSION="25"\n')
         self.stub("jdk/bin/java", f'cp "${{@: -1}}" {self.directory}/checked')
         self.environment |= {"ETCD_AWS_JAVA_HOME": f"{self.directory}/jdk", "JVM_JAR": str(write(self.directory / "jar", "")), "JVM_ARCHIVE": "/dev/null/archive"}
         self.deploy_stack("etcd-peers", Settings="ETCD_LOG_LEVEL=warn")

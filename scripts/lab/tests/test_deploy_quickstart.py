@@ -199,7 +199,7 @@ class PrerequisitesTest(OperatorTest):
     def test_aBareMachineWithAnOldBashLearnsEverythingAtOnce(self) -> None:
         old_bash = write(self.directory / "old-bash", "BASH_VERSION=3.2.57\nenable -n declare mapfile\n")
         expected = ["bash 4 or newer", "GNU tar as tar on the PATH", "the program curl", "the program gzip", "the program sha256sum", "the AWS CLI"]
-        expected += ["the Session Manager plugin", "target/etcd-aws.jar", "target/packaging", "JDK 17 or newer", "GNU coreutils"]
+        expected += ["the Session Manager plugin", "target/etcd-aws.jar", "target/packaging", "JDK 25 or newer", "GNU coreutils"]
         self.assertEqual(expected, self.missing(BASH_ENV=str(old_bash)))
 
     def test_builtSourcesRequireNeitherDpkgDebNorRpmbuild(self) -> None:

@@ -63,8 +63,33 @@ class PackageTest(unittest.TestCase):
     def test_aMissingJdkOrBuildIsNamed(self) -> None:
         root = self.machine()
         self.assertIn("run mvn package", root.run("umount target/packaging; rmdir target/packaging; scripts/package", 1))
-        root.stub("java", "echo java.base@17")
-        self.assertIn("found no JDK", root.run("scripts/package", 1))
+        for modules in ("java.base@25", "jdk.compiler@21.0.1"):
+            root.stub("java", f"echo {modules}")
+            self.assertIn("found no JDK 25", root.run("scripts/package", 1))
+
+    def test_neitherPackageReplacesAFileUnlessEtcdsUnitFindsAJava25ThatRuns(self) -> None:
+        only_java_17 = "mkdir -p /usr/lib/jvm; mount -t tmpfs none /usr/lib/jvm; rm -f /usr/bin/java; echo 'JAVA_VERSION=\"17\"' >/stubs/release"
+        settings = "echo ETCD_AWS_JAVA_HOME={} >/etc/etcd-aws/etcd-aws.env".format
+        too_old = "Java 17 in /stubs is too old"
+        # Each step, and the reason of the refusal.
+        steps = [
+            ("true", too_old),
+            ("export JAVA_HOME=/real/java PATH=/real/java/bin:$PATH", too_old),
+            (f"install -d -m 700 /private; ln -s /real/java /private; {settings('/private/java')}", too_old),
+            ("install -D /bin/false /opt/etcd-aws/java/bin/java; cp /real/java/release /opt/etcd-aws/java", "does not run on this machine"),
+            ("rm -r /opt/etcd-aws/java; ln -s /real/java /opt/etcd-aws", ""),
+            (f"rm /opt/etcd-aws/java; {settings('/real/java')}", ""),
+            ("rm /etc/etcd-aws/etcd-aws.env; ln -s /real/java /usr/lib/jvm", ""),
+        ]
+        for install in ("apt-get install /packages/*.deb", "rpm -U --replacepkgs --nodeps --ignoresize /packages/*.rpm"):
+            root = self.machine()
+            root.run(f"cp /stubs/bin/system* /usr/sbin; {only_java_17}; {install}")  # A first installation leaves Java to setup.
+            for step, reason in steps:
+                with self.subTest(install=install, step=step):
+                    root.write("/opt/etcd-aws/etcd-aws.jar", "old")
+                    said = root.run(f"{only_java_17}; {step}; {install}", 1 if reason else 0)
+                    self.assertIn(reason, said)
+                    self.assertEqual(bool(reason), root.run("head -c 3 /opt/etcd-aws/etcd-aws.jar | tr -cd a-z") == "old")
 
     def test_dpkgInstallsAndRemovesIt(self) -> None:
         root = self.machine()

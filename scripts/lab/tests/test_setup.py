@@ -68,7 +68,7 @@ class InterruptTest(NodeTest):
 
 
 class PackagesTest(NodeTest):
-    WITHOUT_JAVA = "mv /stubs/bin/java /root; rm -f /usr/{,local/}bin/java; mkdir -p /usr/lib/jvm; mount -t tmpfs none /usr/lib/jvm"
+    WITHOUT_JAVA = "echo ID=other >/etc/os-release; mv /stubs/bin/java /root; rm -f /usr/{,local/}bin/java; mkdir -p /usr/lib/jvm; mount -t tmpfs none /usr/lib/jvm"
     # The message of rpm's lib/rpmlock.c, which dnf passes on.
     LOCKED = "error: can't create transaction lock on /var/lib/rpm/.rpm.lock (Resource temporarily unavailable)"
 
@@ -80,7 +80,15 @@ class PackagesTest(NodeTest):
         root.stub("sleep", "")
         root.stub("dnf", self.locked_at_first("dnf", 20, "mv /root/java /stubs/bin"))
         root.run(f"rm /etc/debian_version; {self.WITHOUT_JAVA}; etcd-aws setup --no-tls; etcd-aws setup --again")
-        self.assertEqual(21, root.read("/calls").count("dnf -q -y install java-17-amazon-corretto-headless"))
+        self.assertEqual(21, root.read("/calls").count("dnf -q -y install java-25-amazon-corretto-headless"))
+
+    def test_onDebian12SetupSaysInOneLineWhereJavaComesFrom(self) -> None:
+        root = self.node()
+        root.write("/root/os-release", 'ID=debian\nVERSION_ID="12"\nVERSION_CODENAME=bookworm\n')
+        root.write("/stubs/release", 'JAVA_VERSION="17.0.9"\n')
+        said = root.run(f"{self.WITHOUT_JAVA}; mv /root/java /stubs/bin; cp /root/os-release /etc; : >/calls; etcd-aws setup --no-tls", 1)
+        self.assertRegex(said, r"\Aetcd-aws setup: Java 25 or later is required, but Java 17 in /stubs is too old. Debian 12 .* -C /opt/etcd-aws/java .*\n\Z")
+        self.assertEqual("", root.read("/calls"))
 
     def test_setupStartsNothingIfItCannotInstallJava(self) -> None:
         root = self.node()

@@ -31,11 +31,16 @@ require_writable() { # DIRECTORY ADVICE
 }
 
 require_cache() { require_writable "$LAB_HOME" "Set LAB_HOME to another directory"; }
-require_java() { require_version "Java 17 or newer${JAVA_HOME:+ in JAVA_HOME}" 17 0 "${JAVA_HOME:+$JAVA_HOME/bin/}java" -version; }
+
+require_jdk_program() { # WHAT PROGRAM
+    local sources="apt: openjdk-25-jdk-headless, dnf: java-25-openjdk-devel, brew: openjdk, Debian 12 and others: https://adoptium.net"
+    require_version "$1 25 or newer${JAVA_HOME:+ in JAVA_HOME} ($sources)" 25 0 "${JAVA_HOME:+$JAVA_HOME/bin/}$2" -version
+}
+
+require_java() { require_jdk_program Java java; }
 
 require_build_tools() {
-    local jdk="JDK 25 or newer${JAVA_HOME:+ in JAVA_HOME} (apt: openjdk-25-jdk-headless, dnf: java-25-openjdk-devel, brew: openjdk)"
-    require_version "$jdk" 25 0 "${JAVA_HOME:+$JAVA_HOME/bin/}javac" -version | grep . || require_java
+    require_jdk_program JDK javac | grep . || require_java
     require_version "Maven 3.10 or newer" 3 10 mvn -B --version
     require_writable "$PWD/target" "Use a clone of your own"
 }

@@ -48,4 +48,8 @@ add_java() { # ARCHITECTURE [ARCHIVE]
     mkdir "$work/etcd-aws/java"
     tar -xzf "$work/java.tar.gz" -C "$work/etcd-aws/java" --strip-components=1
     [[ -x $work/etcd-aws/java/bin/java ]] || fail 1 "there is no bin/java in $source"
+    # Unpacking the bundle replaces a node's Java before the package can check it.
+    if [[ $(cat "$work/etcd-aws/java/release" 2>/dev/null) =~ JAVA_VERSION=\"(1\.)?([0-9]+) ]] && ((BASH_REMATCH[2] < 25)); then
+        fail 1 "Java ${BASH_REMATCH[2]} in $source is too old. Give Java 25 or newer, or leave out --java"
+    fi
 }

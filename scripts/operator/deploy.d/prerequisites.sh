@@ -8,7 +8,7 @@ lacking="" region="" account="" caller=""
 lacks() { lacking="$lacking"$'\n'"  - $1"; } # TEXT
 has_program() { command -v "$1" >/dev/null; }
 is_gnu() { [[ $("$1" --version 2>/dev/null) == *GNU* ]]; }
-has_jdk() { [[ $("${JAVA_HOME:+$JAVA_HOME/bin/}java" --list-modules 2>/dev/null) == *jdk.compiler@* ]]; }
+has_jdk() { [[ $("${JAVA_HOME:+$JAVA_HOME/bin/}java" --list-modules 2>/dev/null) =~ jdk\.compiler@([0-9]+) && ${BASH_REMATCH[1]} -ge 25 ]]; }
 has_bash_4() { ((${BASH_VERSION%%.*} >= 4)); }
 # A release has the packages, but not the sources to make them.
 is_release() { [[ ! -e $root/scripts/package ]]; }
@@ -33,7 +33,7 @@ check_packages() {
     fi
     [[ -r $root/target/etcd-aws.jar ]] || lacks "target/etcd-aws.jar: run mvn package"
     [[ -d $root/target/packaging ]] || lacks "target/packaging: run mvn package"
-    has_jdk || lacks "JDK 17 or newer, $FOR_PACKAGES"
+    has_jdk || lacks "JDK 25 or newer, $FOR_PACKAGES"
     check_gnu_for_packages
 }
 

@@ -14,7 +14,6 @@ import org.eclipse.packager.rpm.build.BuilderOptions;
 import org.eclipse.packager.rpm.build.DigestAlgorithm;
 import org.eclipse.packager.rpm.build.FileInformation;
 import org.eclipse.packager.rpm.build.RpmBuilder;
-import org.eclipse.packager.rpm.deps.RpmDependencyFlags;
 import org.vafer.jdeb.Console;
 import org.vafer.jdeb.DebMaker;
 import org.vafer.jdeb.PackagingException;
@@ -58,8 +57,8 @@ public final class PackageWriter {
             for (String name : field("requires").split(", ")) {
                 rpm.addRequirement(name, null);
             }
-            String[] recommended = field("recommends").split(" >= ");
-            rpm.addRecommends(recommended[0], recommended[1], RpmDependencyFlags.GREATER, RpmDependencyFlags.EQUAL);
+            rpm.addRecommends(field("recommends"), null);
+            rpm.setPreInstallationScript(field("pre"));
             rpm.setPostInstallationScript(field("post"));
             rpm.setPreRemoveScript(field("preun"));
             for (String path : paths) {

@@ -53,7 +53,7 @@ final class LauncherCommandsTest {
     void createAJavaThatPrintsItsOptions() throws IOException {
         script("jdk/bin/java", "echo \"$@\"");
         script("bin/setpriv", "echo dropped");
-        Files.writeString(directory.resolve("jdk/release"), "JAVA_VERSION=\"17\"");
+        Files.writeString(directory.resolve("jdk/release"), "JAVA_VERSION=\"25\"");
         Files.createFile(directory.resolve("etcd-aws.jar"));
         Files.createFile(directory.resolve("env"));
     }

@@ -49,7 +49,7 @@ final class LauncherTest {
                 "jdk/bin/java",
                 "case \"$*\" in *LauncherSettings*) echo parser >&2; exec " + ShellCommand.quote(java)
                         + " \"$@\";; esac; env -0");
-        Files.writeString(directory.resolve("jdk/release"), "JAVA_VERSION=\"17\"");
+        Files.writeString(directory.resolve("jdk/release"), "JAVA_VERSION=\"25\"");
         script("bin/setpriv", "shift 4; exec \"$@\"");
         script("bin/systemctl", "echo \"$DROP_IN\"");
         Manifest manifest = new Manifest();
@@ -217,7 +217,7 @@ final class LauncherTest {
         environment.put("JVM_ARCHIVE", archive.toString());
         script("jdk/bin/java", """
                 for option; do
-                    case $option in -XX:ArchiveClassesAtExit=*)
+                    case $option in -XX:AOTCacheOutput=*)
                         echo half > "${option#*=}"
                         if mkdir "$0.failed"; then %s; fi
                         echo whole > "${option#*=}";;
