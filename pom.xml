@@ -28,7 +28,7 @@
     <scala.binary.version>2.13</scala.binary.version>
     <scala.version>2.13.18</scala.version>
     <pekko.version>1.7.0</pekko.version>
-    <pekko.http.version>1.4.2</pekko.http.version>
+    <pekko.http.version>1.5.0</pekko.http.version>
     <aws.sdk.version>2.59.7</aws.sdk.version>
     <typesafe.config.version>1.4.10</typesafe.config.version>
     <gson.version>2.15.0</gson.version>
