@@ -50,7 +50,7 @@ class OldJavaTest(unittest.TestCase):
         self.assertEqual(sha256(self.old_jar), sha256(self.node.root / JAR.lstrip("/")))
         self.assert_restarts()
 
-        self.shell(f"JAVA_ARCHIVE=/root/java.tar; {block('Upgrade Java', 'JAVA_ARCHIVE')}\n{INSTALL}")
+        self.shell(f"JAVA_ARCHIVE=/root/java.tar; {block('Upgrade Java', 'JAVA_ARCHIVE')}{INSTALL}")
         self.assertEqual(sha256(ROOT / "target/etcd-aws.jar"), sha256(self.node.root / JAR.lstrip("/")))
         self.assertEqual("/opt/etcd-aws/java (Java 25)\n", self.shell("etcd-aws --launcher-java"))
         self.assert_restarts()
