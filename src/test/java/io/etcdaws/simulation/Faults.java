@@ -361,6 +361,10 @@ final class Faults {
             machines.stream().filter(other -> other != machine).forEach(other -> {
                 world.network.cut(machine.address, other.address);
                 world.network.cut(other.address, machine.address);
+                if (step.amount() % 2 == 1) {
+                    world.network.acceptConnections(machine.address, other.address);
+                    world.network.acceptConnections(other.address, machine.address);
+                }
             });
         } else {
             SimulatedInstance other = machines.get((step.who() + 1 + step.amount()) % machines.size());

@@ -13,6 +13,7 @@ public final class Network {
 
     private final VirtualTime time;
     private final Set<Link> cut = new HashSet<>();
+    private final Set<Link> swallowing = new HashSet<>();
     private final Set<HostAddress> closedPeerPorts = new HashSet<>();
     private final Set<HostAddress> closedClientPorts = new HashSet<>();
     private final Map<Link, Long> changedAt = new HashMap<>();
@@ -26,6 +27,15 @@ public final class Network {
         if (cut.add(new Link(from, to))) {
             changedAt.put(new Link(from, to), time.now());
         }
+    }
+
+    /** Lets a cut accept connections, as a proxy on the way does. The machine behind it then seems to hang. */
+    void acceptConnections(HostAddress from, HostAddress to) {
+        swallowing.add(new Link(from, to));
+    }
+
+    public boolean acceptsConnections(HostAddress from, HostAddress to) {
+        return swallowing.contains(new Link(from, to));
     }
 
     /** Drops the connections that other machines open to etcd's peer port, and optionally to its client port. Those of the machine still work. */
@@ -57,6 +67,7 @@ public final class Network {
     void heal() {
         cut.forEach(link -> changedAt.put(link, time.now()));
         cut.clear();
+        swallowing.clear();
     }
 
     /** Whether packets pass in both directions. */

@@ -17,6 +17,7 @@ import io.etcdaws.simulation.aws.AwsModel;
 import io.etcdaws.simulation.aws.HookModel;
 import io.etcdaws.simulation.aws.SimulatedInstance;
 import io.etcdaws.simulation.aws.StoreModel;
+import io.etcdaws.simulation.cause.NoAdviceStopsAHealthyMajority;
 import io.etcdaws.simulation.cause.StatusNamesTheCause;
 import io.etcdaws.simulation.checker.AutomaticRecoveries;
 import io.etcdaws.simulation.checker.BeginsWithItsBackupOnce;
@@ -165,6 +166,7 @@ public final class Simulation implements EtcdModel.Watcher {
                             comeback,
                             new NoEmptyClusterBesideBackup(this),
                             new PlanDecidesLikePeriodicMode(),
+                            new NoAdviceStopsAHealthyMajority(this),
                             new StatusNamesTheCause(this)))
             .flatMap(List::stream)
             .toList();

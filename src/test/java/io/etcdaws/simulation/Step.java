@@ -60,7 +60,7 @@ public record Step(long at, Kind kind, int who, int amount) {
         STANDBY,
         /** The instance is detached from the group. */
         DETACH,
-        /** The machine is isolated for that many seconds. */
+        /** The machine is isolated for that many seconds. If their number is odd, the network still accepts connections. */
         ISOLATE,
         /** Packets from the machine to one other machine are dropped. */
         CUT_ONE_WAY,

@@ -1,6 +1,6 @@
 package io.etcdaws.health.rules;
 
-import io.etcdaws.membership.rules.advice.MissingQuorumAdvice;
+import io.etcdaws.membership.rules.advice.NodeFaultAdvice;
 import io.etcdaws.membership.rules.advice.UnfinishedRestore;
 import io.etcdaws.model.ClusterFinder;
 import io.etcdaws.model.ClusterView;
@@ -77,8 +77,8 @@ public record ClusterVerdict(Level level, String state, String detail, Kind kind
             return new ClusterVerdict(
                     Level.PROBLEM, "The cluster has quorum, but this node cannot reach most voters", "");
         }
-        if (view.filter(it -> new MissingQuorumAdvice(it, seen).mayBeIsolated()).isPresent()) {
-            return new ClusterVerdict(Level.DOWN, "No quorum seen", "this node reaches no other voter" + ASK_ANOTHER);
+        if (voters > 0 && NodeFaultAdvice.mayBeIsolated(seen)) {
+            return new ClusterVerdict(Level.DOWN, "No quorum seen", NodeFaultAdvice.MAY_BE_ISOLATED + ASK_ANOTHER);
         }
         if (voters > 0) {
             return of(
@@ -132,11 +132,13 @@ public record ClusterVerdict(Level level, String state, String detail, Kind kind
                 || seen.reachesNoOther();
         boolean isUnread = seen.peers().values().stream()
                 .anyMatch(etcd -> etcd instanceof PeerState.Rejected || etcd.runsUnreadably());
-        if (seen.reachesNoOther()
-                && seen.otherInstances()
-                        .anyMatch(it -> seen.etcdOn(it).filter(PeerState::hangs).isEmpty())) {
+        if (seen.reachesNoOther()) {
             Kind kind = isUnread ? Kind.CLUSTER_UNKNOWN : Kind.CLUSTER_UNSEEN;
-            return new ClusterVerdict(Level.DOWN, "Unknown", "this node reaches no other node" + ASK_ANOTHER, kind);
+            return new ClusterVerdict(
+                    Level.DOWN,
+                    "Unknown",
+                    "this node reaches no other node, and may be the isolated one" + ASK_ANOTHER,
+                    kind);
         }
         if (isUnread) {
             return new ClusterVerdict(hadCluster ? Level.DOWN : Level.PROBLEM, "Unknown", UNREAD, Kind.CLUSTER_UNKNOWN);

@@ -104,7 +104,7 @@ record EtcdChecks(HealthCheckInput input, Observation seen, Metrics metrics, Fin
             found.add(
                     kind,
                     "this node reaches no other node, so a cluster may serve unseen",
-                    NodeFaultAdvice.FIX_FOR_ISOLATION.then(toStartMembers().after("otherwise ")));
+                    NodeFaultAdvice.unlessIsolated(toStartMembers(), seen));
         } else if (kind != Kind.NO_CLUSTER || seen.dataDirectory().holdsData()) {
             found.add(mayHaveLostAllData() ? Kind.CLUSTER_LOST : Kind.CLUSTER_DOWN, SILENT, toStartMembers());
         } else if (seen.group().desiredInstances() == 0) {

@@ -2,6 +2,7 @@ package io.etcdaws.membership.rules;
 
 import io.etcdaws.membership.rules.advice.ClientPortFailures;
 import io.etcdaws.membership.rules.advice.MissingQuorumAdvice;
+import io.etcdaws.membership.rules.advice.NodeFaultAdvice;
 import io.etcdaws.membership.rules.change.DeadMemberRemovalRules;
 import io.etcdaws.membership.rules.change.LeftoverChangeRules;
 import io.etcdaws.membership.rules.change.PauseRules;
@@ -143,7 +144,11 @@ public final class Decider {
                         .map(_ -> startWithOwnData("this group runs cluster "
                                 + found.ids().getFirst()
                                 + ", but the data belongs to another cluster that is not known to be replaced"));
-            case NO_QUORUM -> Optional.of(startWithOwnData("its cluster has no quorum until more members start"));
+            case NO_QUORUM ->
+                Optional.of(startWithOwnData(
+                        NodeFaultAdvice.mayBeIsolated(observation)
+                                ? "no quorum is seen, and " + NodeFaultAdvice.MAY_BE_ISOLATED
+                                : "its cluster has no quorum until more members start"));
             case NO_RELIABLE_LIST -> Optional.of(startWithOwnData("no reliable member list was found"));
             case SEVERAL_WITH_QUORUM, SEVERAL_WITHOUT_QUORUM -> Optional.of(decideForSeveralClusters());
             case NOTHING -> Optional.of(startWithOwnData("no other etcd answers"));
@@ -262,7 +267,10 @@ public final class Decider {
         Fix ofQuorum = new MissingQuorumAdvice(view, observation).condition().fix();
         Fix fix =
                 unseenData ? ofQuorum.then("if this node has its data, set etcd.data-dir to its directory") : ofQuorum;
-        String why = "cluster " + view.id() + " has no quorum, so no node can join it";
+        String why = "cluster " + view.id()
+                + (NodeFaultAdvice.mayBeIsolated(observation)
+                        ? " has no quorum that this node can see, and " + NodeFaultAdvice.MAY_BE_ISOLATED
+                        : " has no quorum, so no node can join it");
         return Wait.untilSafe(
                 "the cluster to regain quorum", fix, Rule.WAIT_FOR_QUORUM.because(why, ObservationText.members(view)));
     }

@@ -332,7 +332,7 @@ class HealthChecksTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             not-serving                     | No quorum      | systemctl start etcd                         | open port
-            hangs                           | No quorum      | systemctl restart etcd                       | open port
+            hangs                           | No quorum seen | systemctl restart etcd                       | open port
             silent                          | No quorum seen | check that ports 2379 and 2380               | systemctl start
             silent, InService stopped       | No quorum      | --instance-ids i-0000000b i-0000000c         | open port
             silent, terminated outside 0s 1 | No quorum      | still has its data (i-0000000a)              | bring back

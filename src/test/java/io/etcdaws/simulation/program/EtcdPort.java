@@ -27,6 +27,7 @@ import java.util.function.Function;
 /** Connects one copy of the program to etcd. The network may be partitioned, lossy or slow. */
 class EtcdPort implements EtcdClient {
     private static final PeerState SILENT = new PeerState.Silent("no answer");
+    private static final PeerState HANGING = new PeerState.Silent("no answer", false, true);
 
     final Simulation world;
     final Program program;
@@ -73,7 +74,8 @@ class EtcdPort implements EtcdClient {
 
     /** Delivers a probe to an address. */
     private void arrive(HostAddress to, CompletableFuture<PeerState> answer, long back, long patience) {
-        PeerState seen = reachable(to) ? world.api.probe(to) : SILENT;
+        PeerState unreached = world.network.acceptsConnections(program.machine.address, to) ? HANGING : SILENT;
+        PeerState seen = reachable(to) ? world.api.probe(to) : unreached;
         program.deliverAfter(seen instanceof PeerState.Silent ? patience : back, () -> answer.complete(seen));
     }
 

@@ -30,17 +30,15 @@ public record UnreadNodeDataRules(RestoreCandidateRanking ranking, Observation s
      * serves. An export replaces no cluster, so it has no such loss.
      */
     public static Optional<DataLoss> silentMajority(Observation seen, RestoreConsent consent) {
+        Fix fix = Fix.on(
+                        unclear(seen).map(Instance::id).toList(),
+                        "if they are starting, wait. If etcd hangs there, restart it",
+                        ExternalCommand.RESTART_ETCD)
+                .then("otherwise check the network between them and this node")
+                .then(NodeFaultAdvice.LAST_RESORT);
         return whyMostAreUnclear(seen)
                 .filter(_ -> !consent.isExport())
-                .map(why -> DataLoss.unread(
-                        Need.HUNG_NODES,
-                        why,
-                        Fix.on(
-                                        unclear(seen).map(Instance::id).toList(),
-                                        "if they are starting, wait. If etcd hangs there, restart it",
-                                        ExternalCommand.RESTART_ETCD)
-                                .then("otherwise check the network between them and this node")
-                                .then(NodeFaultAdvice.LAST_RESORT)));
+                .map(why -> DataLoss.unread(Need.HUNG_NODES, why, NodeFaultAdvice.unlessIsolated(fix, seen)));
     }
 
     static boolean hasCorruptMember(Observation seen) {

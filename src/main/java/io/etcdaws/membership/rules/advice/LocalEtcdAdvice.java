@@ -115,7 +115,10 @@ public record LocalEtcdAdvice(Observation seen, LocalEtcdEvidence evidence) {
 
     private Optional<Problem> wrongAddress() {
         PeerState here = seen.ownEtcd();
-        boolean isRefused = here instanceof PeerState.NotServing || here instanceof PeerState.Rejected;
+        boolean isRefused = switch (here) {
+            case PeerState.NotServing _, PeerState.Rejected _ -> true;
+            case PeerState.MemberWithData _, PeerState.Forming _, PeerState.Silent _ -> false;
+        };
         boolean isOtherFamily = seen.group()
                 .find(seen.self().id())
                 .flatMap(self -> IpFamilyMismatch.on(self, seen))
@@ -149,7 +152,7 @@ public record LocalEtcdAdvice(Observation seen, LocalEtcdEvidence evidence) {
     /** A single signal KILL may be an operator's. An etcd that answers again has survived. */
     private Optional<Problem> lackOfMemory() {
         PeerState here = seen.ownEtcd();
-        if (here instanceof PeerState.MemberWithData || here instanceof PeerState.Forming) {
+        if (NodeFaultAdvice.answers(here)) {
             return Optional.empty();
         }
         if (lastEnded(End.Kind.OUT_OF_MEMORY, here instanceof PeerState.NotServing ? 1 : 2)) {

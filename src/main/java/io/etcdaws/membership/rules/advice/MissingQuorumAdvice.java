@@ -46,8 +46,13 @@ public record MissingQuorumAdvice(ClusterView view, Observation seen) {
                             + " voters were on instances that are gone (" + names(gone) + ")",
                     toRestoreWithout(gone, EtcdAwsCommand.RESTORE_LATEST));
         }
-        String finding =
-                "has no quorum: etcd answers on " + (voters - missing.size()) + " of its " + voters + " voters";
+        boolean mayElect = view.margin(it -> !missing.contains(it)) >= 0;
+        String answering = "etcd answers on " + (voters - missing.size()) + " of its " + voters + " voters";
+        String finding = NodeFaultAdvice.mayBeIsolated(seen)
+                ? "has no quorum that this node can see, and " + NodeFaultAdvice.MAY_BE_ISOLATED
+                : mayElect
+                        ? "may be electing a leader: " + answering + ", but serves on none"
+                        : "has no quorum: " + answering;
         Optional<Member> emptied =
                 OwnMemberFinder.in(view, seen).filter(missing::contains).filter(this::hasLostItsData);
         List<Member> lost =
@@ -55,13 +60,9 @@ public record MissingQuorumAdvice(ClusterView view, Observation seen) {
         List<Member> awaited =
                 missing.stream().filter(voter -> !lost.contains(voter)).toList();
 
-        Fix fix = toBringBack(awaited, lost);
+        Fix fix = mayElect ? toElectLeader(awaited) : toBringBack(awaited, lost);
         if (emptied.isEmpty()) {
-            return mayBeIsolated()
-                    ? condition(
-                            "has no quorum that this node can see, because it reaches no other voter",
-                            NodeFaultAdvice.FIX_FOR_ISOLATION.then(fix.after("otherwise ")))
-                    : condition(finding, fix);
+            return condition(finding, fix);
         }
         if (view.margin(it -> !lost.contains(it)) < 0) {
             fix = toRestoreBesideEmptyDisks(lost);
@@ -73,17 +74,6 @@ public record MissingQuorumAdvice(ClusterView view, Observation seen) {
         return condition(
                 finding + ", and this node's member cannot vote, because its data directory is empty",
                 fix.after("put this node's data back if you have moved it. Otherwise "));
-    }
-
-    /** Returns whether the other voters could have a quorum that this node does not see. */
-    public boolean mayBeIsolated() {
-        long reached = view.voters().stream()
-                .map(view::stateOf)
-                .filter(PeerState.MemberWithData.class::isInstance)
-                .count();
-        int unseen = view.margin(
-                it -> !seen.isGone(it) && NodeFaultAdvice.of(it, view, seen).mayServeUnseen());
-        return seen.ownEtcd() instanceof PeerState.MemberWithData && reached == 1 && unseen >= 0;
     }
 
     /**
@@ -101,22 +91,31 @@ public record MissingQuorumAdvice(ClusterView view, Observation seen) {
     }
 
     private Finding condition(String finding, Fix fix) {
-        return new Finding(Finding.Kind.NO_QUORUM, "cluster " + view.id() + " " + finding, fix);
+        return new Finding(
+                Finding.Kind.NO_QUORUM,
+                "cluster " + view.id() + " " + finding,
+                NodeFaultAdvice.unlessIsolated(fix, seen));
+    }
+
+    /** Enough voters answer for a quorum, so no restore is needed. */
+    private Fix toElectLeader(List<Member> missing) {
+        return Fix.of(
+                        "wait a minute. If the members elect no leader, see the error that a member's etcd repeats. Run on its node",
+                        EtcdAwsCommand.STATUS)
+                .at(Fix.Machine.ONE)
+                .then(stepsFor(missing));
+    }
+
+    private Fix stepsFor(List<Member> missing) {
+        return NodeFaultAdvice.toBringBack(
+                missing,
+                (it, on) -> NodeFaultAdvice.of(it, view, seen).fixOn(on),
+                it -> seen.sightingOf(it).flatMap(InstanceSighting::instance),
+                Member::toString);
     }
 
     private Fix toBringBack(List<Member> missing, List<Member> lost) {
-        if (missing.isEmpty()) {
-            return Fix.of(
-                            "the members elect no leader. To see the error that a member's etcd repeats, run on its node",
-                            EtcdAwsCommand.STATUS)
-                    .at(Fix.Machine.ONE);
-        }
-        Fix toReturn = NodeFaultAdvice.toBringBack(
-                        missing,
-                        (it, on) -> NodeFaultAdvice.of(it, view, seen).fixOn(on),
-                        it -> seen.sightingOf(it).flatMap(InstanceSighting::instance),
-                        Member::toString)
-                .then(NodeFaultAdvice.LAST_RESORT);
+        Fix toReturn = stepsFor(missing).then(NodeFaultAdvice.LAST_RESORT);
         if (areStopped(missing)) {
             return toReturn.then(toRestoreWithout(
                             Stream.concat(lost.stream(), missing.stream()).toList(), EtcdAwsCommand.RESTORE_LATEST)

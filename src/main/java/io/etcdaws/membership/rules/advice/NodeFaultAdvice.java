@@ -5,6 +5,7 @@ import static io.etcdaws.model.advice.EtcdAwsCommand.STATUS;
 import io.etcdaws.model.ClusterFinder;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.Observation;
+import io.etcdaws.model.OwnMemberFinder;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.advice.Fix;
@@ -39,10 +40,34 @@ public record NodeFaultAdvice(InstanceState machine, PeerState etcd, Observation
     static final Fix FIX_FOR_QUOTED_ERROR =
             Fix.of("if this lasts, correct the cause of the error that etcd's log repeats");
 
-    /** The first step for a node that reaches no other one. */
-    public static final Fix FIX_FOR_ISOLATION = Fix.of("see whether the cluster serves. Run on another node", STATUS)
+    public static final String MAY_BE_ISOLATED = "this node may be the isolated one";
+
+    private static final Fix FIX_FOR_ISOLATION = Fix.of(
+                    "before any restart or restore, see whether the cluster serves. Run on a node that this one cannot reach",
+                    STATUS)
             .at(Fix.Machine.ONE)
             .then("if it does, check the network between this node and the others");
+
+    /** Returns whether this node sees no quorum, although the nodes that it cannot reach could have one. */
+    public static boolean mayBeIsolated(Observation seen) {
+        if (seen.clusters().serves()) {
+            return false;
+        }
+        return seen.clusters()
+                .view()
+                .filter(view -> !view.voters().isEmpty())
+                .map(view -> view.margin(it -> !seen.isGone(it)
+                                && !OwnMemberFinder.isHere(it, seen)
+                                && of(it, view, seen).mayServeUnseen())
+                        >= 0)
+                .orElseGet(() -> seen.reachesNoOther()
+                        && seen.otherInstances().anyMatch(it -> of(it, seen).mayServeUnseen()));
+    }
+
+    /** Begins the fix with a look from another node if this one may be isolated, because the fix could then stop a healthy cluster. */
+    public static Fix unlessIsolated(Fix fix, Observation seen) {
+        return mayBeIsolated(seen) ? FIX_FOR_ISOLATION.then(fix.after("otherwise ")) : fix;
+    }
 
     public static NodeFaultAdvice of(Instance instance, Observation seen) {
         return new NodeFaultAdvice(instance.state(), seen.etcdOn(instance).orElse(PeerState.Silent.NOT_ASKED), seen);
@@ -56,7 +81,9 @@ public record NodeFaultAdvice(InstanceState machine, PeerState etcd, Observation
 
     /** Returns a fix with the step for each instance, because only one of the steps may help. */
     public static Fix toBringBack(List<Instance> instances, Observation seen) {
-        return toBringBack(instances, (it, on) -> fixFor(it, on, seen), it -> Optional.of(it.id()), Instance::id);
+        return unlessIsolated(
+                toBringBack(instances, (it, on) -> fixFor(it, on, seen), it -> Optional.of(it.id()), Instance::id),
+                seen);
     }
 
     /** The same for instances or members. Those that need the same step share it. */
@@ -79,7 +106,8 @@ public record NodeFaultAdvice(InstanceState machine, PeerState etcd, Observation
     }
 
     public static Fix fixFor(Instance instance, Observation seen) {
-        return fixFor(instance, List.of(instance.id()), seen);
+        Fix fix = fixFor(instance, List.of(instance.id()), seen);
+        return !seen.isSelf(instance.id()) && of(instance, seen).etcd.hangs() ? unlessIsolated(fix, seen) : fix;
     }
 
     private static Fix fixFor(Instance instance, List<InstanceId> on, Observation seen) {
@@ -159,7 +187,14 @@ public record NodeFaultAdvice(InstanceState machine, PeerState etcd, Observation
     }
 
     private boolean answers() {
-        return etcd instanceof PeerState.MemberWithData || etcd instanceof PeerState.Forming;
+        return answers(etcd);
+    }
+
+    static boolean answers(PeerState etcd) {
+        return switch (etcd) {
+            case PeerState.MemberWithData _, PeerState.Forming _ -> true;
+            case PeerState.NotServing _, PeerState.Silent _, PeerState.Rejected _ -> false;
+        };
     }
 
     private boolean isInstanceUp() {
@@ -195,8 +230,8 @@ public record NodeFaultAdvice(InstanceState machine, PeerState etcd, Observation
         return !answers() && machine == InstanceState.UNDESCRIBED;
     }
 
-    /** Returns whether the member may serve although this machine cannot see that. */
-    boolean mayServeUnseen() {
-        return isUndescribed() || (isInstanceUp() && !answers() && !etcd.hangs() && !isStopped());
+    /** Returns whether the member may serve although this machine cannot see that. A proxy on the way can make it seem to hang. */
+    private boolean mayServeUnseen() {
+        return isUndescribed() || (isInstanceUp() && !answers() && !isStopped());
     }
 }
