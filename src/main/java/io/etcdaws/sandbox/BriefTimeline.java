@@ -19,7 +19,6 @@ final class BriefTimeline {
     /** The first start of each of these kinds is shown in full. */
     private static final List<String> KINDS_OF_START = List.of("form-new-cluster", "join-cluster");
 
-    private static final Pattern TIME_AND_LEVEL = Pattern.compile("^\\S+ [A-Z]+ +");
     private static final Pattern FINDING = Pattern.compile("group \\S+ has .*|\\S+ at \\S+ \\(.*|this node has .*");
     private static final Pattern DECISION =
             Pattern.compile("decided to (?<what>.+?): (?<why>.+?)(\\. .*)? \\(rule (?<rule>\\S+)\\).*");
@@ -93,7 +92,7 @@ final class BriefTimeline {
 
     private void tellStart(NodeNews news) {
         List<String> log = onceLogs.computeIfAbsent(news.id(), _ -> new ArrayList<>());
-        news.once().stream().map(BriefTimeline::message).forEach(log::add);
+        news.once().stream().map(NodeNews::messageOf).forEach(log::add);
         if (news.peersFile().isEmpty()) {
             return;
         }
@@ -136,16 +135,12 @@ final class BriefTimeline {
 
     private void tellChanges(NodeNews news) {
         for (String line : news.periodic()) {
-            String message = message(line);
+            String message = NodeNews.messageOf(line);
             Decision.in(message).ifPresent(decision -> lastOfPeriodicMode.put(news.id(), decision));
             Decision made = message.startsWith(DONE) ? lastOfPeriodicMode.remove(news.id()) : null;
             if (made != null) {
                 event.accept("periodic mode on " + news.id() + " " + made);
             }
         }
-    }
-
-    private static String message(String line) {
-        return TIME_AND_LEVEL.matcher(line).replaceFirst("");
     }
 }

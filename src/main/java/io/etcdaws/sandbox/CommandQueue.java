@@ -31,6 +31,7 @@ final class CommandQueue {
     /** The restores of the script's last command, one for each node. */
     private final Queue<RestoreResult> restores = new ConcurrentLinkedQueue<>();
 
+    private volatile boolean backupFailed;
     private Optional<ScriptWait> waiting = Optional.empty();
     private Instant since = Instant.EPOCH;
     private Optional<Instant> electionSince = Optional.empty();
@@ -98,6 +99,11 @@ final class CommandQueue {
         restores.add(new RestoreResult(exitCode, lastMessage));
     }
 
+    /** Thread-safe. The next steps of a script may rely on the snapshot. */
+    void backupEnded(int exitCode) {
+        backupFailed = exitCode != 0;
+    }
+
     /** A lost cluster cannot converge if its restore has failed. A restore that a serving cluster refuses does no harm. */
     private void failIfClusterStaysLost(SandboxState state) {
         RestoreResult first = restores.peek();
@@ -109,6 +115,7 @@ final class CommandQueue {
     }
 
     private Optional<SandboxAction> continueScript(SandboxState state, Instant now) {
+        require(!backupFailed || script.isEmpty(), "the snapshot was not saved");
         if (waiting.filter(wait -> wait.voters().isPresent()).isPresent()) {
             failIfClusterStaysLost(state);
         }
@@ -144,6 +151,7 @@ final class CommandQueue {
 
     private void endScript() {
         script.clear();
+        backupFailed = false;
         waiting = Optional.empty();
         electionSince = Optional.empty();
     }

@@ -31,9 +31,10 @@ enum GuidedScript {
             wait converged 5m
             say the node has proven the damage, set its data aside and joined again, and clients kept writing"""),
     RESTORE("Lose everything and restore", """
-            say a snapshot is saved, and then all instances are lost with their disks
+            say first a client writes a key, and the leader begins to save a snapshot
             etcdctl put greeting hello
             backup leader
+            say the snapshot is saved. Now all instances are lost with their disks
             lose all
             say new instances start, but they wait: no rule forms a new cluster where one was lost
             wait 20s

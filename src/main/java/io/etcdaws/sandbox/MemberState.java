@@ -18,6 +18,11 @@ record MemberState(String id, String name, String address, boolean learner, bool
         return name.isEmpty() ? address : name;
     }
 
+    /** As the page names its node, even if the instance is gone. */
+    String nodeName() {
+        return EmulatedInstance.withNodeNames(nameOrAddress());
+    }
+
     boolean runsOn(EmulatedInstance instance) {
         return name.isEmpty() ? address.equals(instance.address()) : name.equals(instance.id());
     }

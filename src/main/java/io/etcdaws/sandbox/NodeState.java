@@ -28,6 +28,11 @@ record NodeState(
         return etcd.orElse(EtcdState.DOWN) == state;
     }
 
+    /** Whether its machine runs. */
+    boolean runs() {
+        return etcd.isPresent() && !isLost();
+    }
+
     boolean isVoter() {
         return member.filter(MemberState::isVoter).isPresent();
     }

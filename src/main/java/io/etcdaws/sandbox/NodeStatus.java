@@ -2,11 +2,9 @@ package io.etcdaws.sandbox;
 
 import io.etcdaws.health.page.RecordingView;
 import io.etcdaws.model.advice.Fix;
-import io.etcdaws.model.advice.Problem;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -55,15 +53,20 @@ record NodeStatus(
         return Stream.concat(why, facts.stream()).toList();
     }
 
-    /** What needs attention. If the cluster is stuck, that includes what the last decision waits for. */
-    Stream<Problem> problems(boolean stuck) {
-        Stream<Problem> found = conditions.stream()
-                // The sandbox reports a frozen etcd itself, with its own command.
-                .filter(it -> !it.kind().equals("etcd-hangs"))
-                .map(it -> new Problem(it.message(), Fix.from(it.advice())));
-        Stream<Problem> waiting = Optional.ofNullable(decision).stream()
-                .map(it -> new Problem(it.why(), Fix.from(Objects.requireNonNullElse(it.advice(), List.of()))))
-                .filter(problem -> stuck && !problem.fix().isEmpty());
+    boolean seesNoQuorum() {
+        return conditions.stream().anyMatch(it -> it.kind().equals("no-quorum"))
+                || history.stream().limit(1).anyMatch(round -> round.rule().equals("wait-for-quorum"));
+    }
+
+    /** What needs attention. If the cluster is stuck, that includes what the last decision waits for, unless a condition says the same. */
+    Stream<ReportedCondition> problems(boolean stuck) {
+        // The sandbox reports a frozen etcd itself, with its own command.
+        Stream<ReportedCondition> found =
+                conditions.stream().filter(it -> !it.kind().equals("etcd-hangs"));
+        Stream<ReportedCondition> waiting = Stream.ofNullable(decision)
+                .map(it -> new ReportedCondition("", it.why(), Objects.requireNonNullElse(it.advice(), List.of())))
+                .filter(wait -> stuck && !wait.advice().isEmpty())
+                .filter(wait -> conditions.stream().noneMatch(it -> it.advice().equals(wait.advice())));
         return Stream.concat(found, waiting);
     }
 }

@@ -74,7 +74,8 @@ public final class Sandbox {
     private final String page;
     private final SandboxTimeline timeline;
     private final Optional<BriefTimeline> briefTimeline;
-    private final SandboxView view = new SandboxView();
+    private final RestoreProgress restores = new RestoreProgress();
+    private final SandboxView view = new SandboxView(restores);
     private volatile SandboxState state = SandboxState.EMPTY;
 
     /** Checks the options before it starts anything. */
@@ -113,9 +114,10 @@ public final class Sandbox {
         boolean readsBack =
                 script.filter(it -> it.contains(SandboxAction.READ_BACK)).isPresent();
         this.client = new WritingClient(system, machines::clientUrls, readsBack);
-        this.runner = new SandboxActionRunner(emulatedGroup, machines, network, client, reporter, commands, greeting);
+        this.runner = new SandboxActionRunner(
+                emulatedGroup, machines, network, client, reporter, commands, restores, greeting);
         LongFunction<PageView> views = after -> view.view(reporter.events().after(after));
-        this.page = new WebServer(system, views, () -> state, client, commands::type).serve(LOCALHOST);
+        this.page = new WebServer(system, views, () -> state, restores, client, commands::type).serve(LOCALHOST);
         if (script.isEmpty()) {
             commands.listen(System.in);
         }
@@ -182,7 +184,7 @@ public final class Sandbox {
             emulatedGroup.advance();
             machines.follow(emulatedGroup.instances(), host);
             state = poller.read(machines.all());
-            view.follow(state);
+            view.follow(state, host.newestSnapshot());
             List<NodeNews> news =
                     machines.all().values().stream().map(SandboxMachine::news).toList();
             news.forEach(timeline::tellRepairs);
@@ -220,6 +222,7 @@ public final class Sandbox {
 
     /** May be called twice. */
     private synchronized void cleanUp() {
+        view.end();
         machines.close();
         terminal.leave(state);
         work.delete();

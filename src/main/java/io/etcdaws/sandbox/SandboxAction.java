@@ -119,7 +119,7 @@ record SandboxAction(Verb verb, String argument) {
         if (text.isEmpty() || text.startsWith("#")) {
             return Optional.empty();
         }
-        String[] parts = text.split("\\s+", 2);
+        String[] parts = AdviceTranslator.typed(text).split("\\s+", 2);
         String name = parts[0].toLowerCase(Locale.ROOT);
         String argument = parts.length > 1 ? parts[1] : "";
         if (SandboxProgramCall.isMeant(name, argument)) {

@@ -6,17 +6,19 @@ import io.etcdaws.health.page.TimelineEvent.Topic;
 import io.etcdaws.sandbox.SandboxAction.Verb;
 import io.etcdaws.sandbox.aws.AwsErrorException;
 import io.etcdaws.sandbox.aws.EmulatedGroup;
+import io.etcdaws.sandbox.aws.EmulatedInstance;
+import io.etcdaws.sandbox.machine.NodeNews;
 import io.etcdaws.sandbox.machine.SandboxException;
 import io.etcdaws.sandbox.machine.SandboxMachine;
 import io.etcdaws.sandbox.machine.SandboxMachine.EtcdState;
 import io.etcdaws.sandbox.machine.SandboxMachines;
 import io.etcdaws.sandbox.machine.SandboxNetwork;
 import io.etcdaws.sandbox.machine.SocketOwners;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Carries out commands. The help ends with the greeting. */
 record SandboxActionRunner(
@@ -26,6 +28,7 @@ record SandboxActionRunner(
         WritingClient client,
         SandboxReporter reporter,
         CommandQueue commands,
+        RestoreProgress restores,
         String greeting) {
     private static final int LOG_LINES = 12;
 
@@ -45,6 +48,10 @@ record SandboxActionRunner(
             echo "etcd-aws undo --prefix $0 --revision $revision --yes"
             exec "$@" undo --prefix="$0" --revision "$revision" --yes""";
 
+    private interface Ending {
+        void ended(int exitCode, List<String> output);
+    }
+
     /**
      * Carries out a command.
      *
@@ -62,23 +69,29 @@ record SandboxActionRunner(
             case HEAL -> onNodes(command, state, network::heal);
             case TERMINATE -> onNodes(command, state, emulatedGroup::retire);
             case LOSE -> onNodes(command, state, emulatedGroup::lose);
-            case BACKUP -> onMachines(command, state, it -> it.runProgram("snapshot save", this::showOutput));
+            case BACKUP -> onMachines(command, state, this::backUp);
             case RESTORE -> onMachines(command, state, this::restore);
-            case FILL -> onMachines(command, state, it -> it.run(List.of("sh", "-c", FILL), this::showOutput));
-            case COMPACT -> onMachines(command, state, it -> it.run(List.of("sh", "-c", COMPACT), this::showOutput));
-            case LOG -> onMachines(command, state, it -> reporter.print("the log of " + it.id(), it.logs(LOG_LINES)));
+            case FILL -> onMachines(command, state, it -> it.run(List.of("sh", "-c", FILL), reporter::showOutput));
+            case COMPACT ->
+                onMachines(command, state, it -> it.run(List.of("sh", "-c", COMPACT), reporter::showOutput));
+            case LOG ->
+                onMachines(
+                        command,
+                        state,
+                        it -> reporter.print(
+                                "the log of " + EmulatedInstance.withNodeNames(it.id()), it.logs(LOG_LINES)));
             case ADD -> setCapacity(emulatedGroup.desired() + 1);
             case CAPACITY -> setCapacity(SandboxAction.number(command.argument()));
             case REFRESH -> refresh();
-            case ETCDCTL -> onLeader(command, state, it -> it.runEtcdctl(command.argument(), this::showOutput));
+            case ETCDCTL -> onLeader(command, state, it -> it.runEtcdctl(command.argument(), reporter::showOutput));
             case ETCD_AWS -> call(SandboxProgramCall.onAnyNode(command.argument()), state);
             case ON -> call(SandboxProgramCall.onNamedNode(command.argument()), state);
             case HISTORY ->
                 onLeader(
                         command,
                         state,
-                        it -> it.runProgram("history --prefix=" + command.argument(), this::showOutput));
-            case UNDO -> onLeader(command, state, it -> it.runScript(UNDO, command.argument(), this::showOutput));
+                        it -> it.runProgram("history --prefix=" + command.argument(), reporter::showOutput));
+            case UNDO -> onLeader(command, state, it -> it.runScript(UNDO, command.argument(), reporter::showOutput));
             case READ_BACK -> readBack();
             case SAY -> reporter.explain(command.argument());
             case SHOW -> reporter.print("the state as text", ScreenFormatter.state(state));
@@ -135,13 +148,32 @@ record SandboxActionRunner(
     }
 
     private void restore(SandboxMachine machine) {
-        List<String> lines = new CopyOnWriteArrayList<>();
-        Consumer<String> output = line -> {
-            lines.add(line);
-            showOutput(line);
+        runRestore(machine, List.of("snapshot", "restore", "latest", "--yes"), commands::restoreEnded);
+    }
+
+    private void runRestore(SandboxMachine machine, List<String> arguments, Ending ending) {
+        String node = EmulatedInstance.withNodeNames(machine.id());
+        restores.reached(node, "the restore looks for the newest data");
+        Consumer<String> progress = line -> {
+            // The details below a message are indented.
+            if (line.matches("\\S.*")) {
+                restores.reached(node, EmulatedInstance.withNodeNames(NodeNews.messageOf(line)));
+            }
         };
-        machine.runProgram(
-                List.of("snapshot", "restore", "latest", "--yes"), output, code -> commands.restoreEnded(code, lines));
+        run(machine, arguments, progress, (code, lines) -> {
+            restores.ended(node);
+            ending.ended(code, lines);
+        });
+    }
+
+    private void backUp(SandboxMachine machine) {
+        run(machine, List.of("snapshot", "save"), _ -> {}, (code, _) -> commands.backupEnded(code));
+    }
+
+    private void run(SandboxMachine machine, List<String> arguments, Consumer<String> progress, Ending ending) {
+        List<String> lines = new CopyOnWriteArrayList<>();
+        Consumer<String> output = progress.andThen(lines::add).andThen(reporter::showOutput);
+        machine.runProgram(arguments, output, code -> ending.ended(code, lines));
     }
 
     private void readBack() {
@@ -170,23 +202,22 @@ record SandboxActionRunner(
         machines.with(leader.getFirst().instance().id(), action);
     }
 
-    private void call(SandboxProgramCall call, SandboxState state) {
+    private void call(SandboxProgramCall typed, SandboxState state) {
+        SandboxProgramCall call = typed.confirmed();
         NodeState node = call.nodeIn(state);
         reporter.echo("etcd-aws " + call.line() + "  # on " + node.name());
-        List<String> answer = new ArrayList<>();
-        Consumer<String> output = line -> {
-            answer.add(line);
-            showOutput(line);
+        Ending ending = (code, lines) -> {
+            String last = "(exit code " + code + ")";
+            reporter.showOutput(last);
+            reporter.terminal()
+                    .showInFull(Stream.concat(lines.stream(), Stream.of(last)).toList());
         };
-        machines.with(
-                node.instance().id(),
-                it -> it.runProgram(call.arguments(), output, code -> {
-                    output.accept("(exit code " + code + ")");
-                    reporter.terminal().showInFull(answer);
-                }));
-    }
-
-    private void showOutput(String line) {
-        reporter.report(Topic.ANSWER, "  " + line);
+        machines.with(node.instance().id(), it -> {
+            if (call.isRestore()) {
+                runRestore(it, call.arguments(), ending);
+            } else {
+                run(it, call.arguments(), _ -> {}, ending);
+            }
+        });
     }
 }

@@ -4,6 +4,7 @@ import static io.etcdaws.sandbox.machine.SandboxException.require;
 
 import io.etcdaws.platform.os.ShellWordSplitter;
 import io.etcdaws.sandbox.machine.SandboxException;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
@@ -55,16 +56,31 @@ record SandboxProgramCall(Optional<String> node, String line) {
         return split(line);
     }
 
-    /** Without a name: the leader, or else the newest node that runs, because these commands also work without a cluster. */
+    boolean isRestore() {
+        return isMeantToChange("snapshot", "restore");
+    }
+
+    /** Adds {@code --yes} to the commands that ask, because they have no terminal in the sandbox. */
+    SandboxProgramCall confirmed() {
+        boolean asks = (isRestore() || isMeantToChange("undo")) && !arguments().contains("--yes");
+        return asks ? new SandboxProgramCall(node, line + " --yes") : this;
+    }
+
+    private boolean isMeantToChange(String... name) {
+        List<String> words = arguments();
+        return Collections.indexOfSubList(words, List.of(name)) == 0
+                && Collections.disjoint(words, List.of("--dry-run", "--help", "--"));
+    }
+
     NodeState nodeIn(SandboxState state) {
-        List<NodeState> running = state.find(node.orElse("all")).stream()
-                .filter(it -> it.etcd().isPresent() && !it.isLost())
-                .toList();
-        require(
-                !running.isEmpty(),
-                node.map(it -> "there is no running node '" + it + "'").orElse("no instance is running"));
-        require(node.isEmpty() || running.size() == 1, "a command runs on one node; name it by its number");
-        return running.stream().filter(NodeState::leads).findFirst().orElse(running.getLast());
+        if (node.isEmpty()) {
+            return state.nodeForCommands().orElseThrow(() -> new SandboxException("no instance is running"));
+        }
+        List<NodeState> running =
+                state.find(node.get()).stream().filter(NodeState::runs).toList();
+        require(!running.isEmpty(), "there is no running node '" + node.get() + "'");
+        require(running.size() == 1, "a command runs on one node; name it by its number");
+        return running.getFirst();
     }
 
     private static List<String> split(String line) {

@@ -2,6 +2,7 @@ package io.etcdaws.sandbox;
 
 import io.etcdaws.health.page.RecentEvents;
 import io.etcdaws.health.page.TimelineEvent.Topic;
+import io.etcdaws.sandbox.machine.NodeNews;
 import java.time.Instant;
 import java.util.List;
 
@@ -41,6 +42,12 @@ record SandboxReporter(TerminalDisplay terminal, RecentEvents events, boolean br
     void print(String title, List<String> lines) {
         terminal.print(lines);
         events.add(Instant.now(), Topic.ANSWER, title, "", lines);
+    }
+
+    /** Shows a line that a command has printed. The page has its own times. */
+    void showOutput(String line) {
+        terminal.print("  " + line);
+        events.add(Instant.now(), Topic.ANSWER, NodeNews.messageOf(line));
     }
 
     /** Says why a command was not carried out. */

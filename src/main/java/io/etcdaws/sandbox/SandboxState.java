@@ -2,7 +2,9 @@ package io.etcdaws.sandbox;
 
 import io.etcdaws.sandbox.NodeStatus.ReportedRound;
 import io.etcdaws.sandbox.aws.EmulatedInstance;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -66,6 +68,15 @@ record SandboxState(int desired, boolean refreshing, List<NodeState> nodes, List
         return node.instance().inService()
                 && node.serves()
                 && node.latest().filter(ReportedRound::converged).isPresent();
+    }
+
+    /** Where a command runs that names no node: on the leader, or else on a voter, which has data, or else on the newest node. */
+    Optional<NodeState> nodeForCommands() {
+        return nodes.stream()
+                .filter(NodeState::runs)
+                .max(Comparator.comparing(NodeState::leads)
+                        .thenComparing(NodeState::isVoter)
+                        .thenComparing(node -> node.instance().number()));
     }
 
     /** The nodes that a command names. */

@@ -98,7 +98,7 @@ record SandboxStatePoller(ActorSystem<?> system, EmulatedGroup emulatedGroup, Sa
     private Answers ask(SandboxMachine machine) {
         return new Answers(
                 BackgroundIo.send(system, HttpRequest.GET(machine.managementUrl() + "/status"), TIMEOUT)
-                        .thenApply(body -> parse(body.map(this::withNodeNames), NodeStatus.class)),
+                        .thenApply(body -> parse(body.map(EmulatedInstance::withNodeNames), NodeStatus.class)),
                 askEtcd(machine, "/v3/cluster/member/list", ListAnswer.class),
                 askEtcd(machine, "/v3/maintenance/status", EtcdStatus.class));
     }
@@ -116,14 +116,5 @@ record SandboxStatePoller(ActorSystem<?> system, EmulatedGroup emulatedGroup, Sa
         } catch (JsonParseException _) {
             return Optional.empty();
         }
-    }
-
-    /** The text with the short names of the nodes instead of their instance ids. */
-    private String withNodeNames(String text) {
-        String named = text;
-        for (EmulatedInstance instance : emulatedGroup.instances()) {
-            named = named.replace(instance.id(), "node " + instance.number());
-        }
-        return named;
     }
 }

@@ -150,8 +150,7 @@ final class SandboxTimeline {
 
     private void tellMember(SandboxState state, MemberState member, String what) {
         List<NodeState> nodes = state.find(member.nameOrAddress());
-        String name =
-                nodes.isEmpty() ? member.nameOrAddress() : nodes.getFirst().name();
+        String name = nodes.isEmpty() ? member.nodeName() : nodes.getFirst().name();
         reporter.report(Topic.ETCD, "member " + member.id() + " (" + name + ") " + what);
     }
 

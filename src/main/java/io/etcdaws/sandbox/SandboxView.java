@@ -7,7 +7,6 @@ import io.etcdaws.health.page.PageView;
 import io.etcdaws.health.page.RecordingView;
 import io.etcdaws.health.page.Severity;
 import io.etcdaws.health.page.TimelineEvent;
-import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.sandbox.machine.SandboxMachine;
 import io.etcdaws.sandbox.machine.SandboxMachine.EtcdState;
@@ -17,61 +16,95 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /** The state as the web page shows it. */
 final class SandboxView {
-    private static final Problem ALL_LOST = new Problem(
-            "all instances with etcd's data are gone", Fix.of("restore a snapshot on one node; the others join it"));
-
     private final long run = System.currentTimeMillis();
+    private final RestoreProgress restores;
     private SandboxState state = SandboxState.EMPTY;
     private PageHeadline headline = PageHeadline.NO_CLUSTER;
     private Instant since = Instant.now();
-    private int voters;
+    private Set<String> voters = Set.of();
+    private List<Problem.Shown> problems = List.of();
+    private String detail = "";
+    private Optional<Instant> newestSnapshot = Optional.empty();
+    private Optional<RecordingView> recording = Optional.empty();
+    private boolean ended;
 
-    synchronized void follow(SandboxState now) {
+    SandboxView(RestoreProgress restores) {
+        this.restores = restores;
+    }
+
+    synchronized void follow(SandboxState now, Optional<Instant> snapshot) {
+        if (ended) {
+            return;
+        }
         state = now;
+        newestSnapshot = snapshot;
         // If no node answers, nobody knows the voters. They are still the same.
-        voters = now.members().isEmpty() ? voters : (int) now.voters();
-        boolean full = now.nodes().stream().anyMatch(NodeState::isFull);
-        boolean problem = now.nodes().stream()
-                .anyMatch(node -> !node.status().conditions().isEmpty());
-        PageHeadline next = PageHeadline.of(voters, (int) now.serving(), now.desired(), full, problem);
+        if (!now.members().isEmpty()) {
+            voters = now.members().stream()
+                    .filter(MemberState::isVoter)
+                    .map(MemberState::name)
+                    .collect(Collectors.toSet());
+        }
+        SandboxProblems found = new SandboxProblems(now, voters, snapshot.isPresent());
+        // The backup outlives the nodes that have reported it.
+        recording = latestRecording(found.witnesses()).or(() -> recording.map(RecordingView::outdated));
+        Optional<RestoreProgress.Running> restore = restores.running().filter(_ -> !now.hasQuorum());
+        if (restore.isPresent()) {
+            problems = List.of();
+            detail = "Now: " + restore.get().step();
+            show(new PageHeadline(Severity.BUSY, "Restoring on " + restore.get().node()));
+        } else {
+            boolean full = now.nodes().stream().anyMatch(NodeState::isFull);
+            problems = found.all(full || hasLostQuorum());
+            detail = found.witnesses().flatMap(SandboxView::detail).findFirst().orElse("");
+            show(PageHeadline.of(voters.size(), (int) now.serving(), now.desired(), full, !problems.isEmpty()));
+        }
+    }
+
+    private void show(PageHeadline next) {
         if (!next.equals(headline)) {
             headline = next;
             since = Instant.now();
         }
     }
 
+    /** The machines stop before the page's server does, and that is no outage. */
+    synchronized void end() {
+        ended = true;
+    }
+
     synchronized PageView view(List<TimelineEvent> events) {
         List<InstanceCard> cards = new ArrayList<>();
         state.nodes().forEach(node -> cards.add(card(node)));
         state.strays().forEach(stray -> cards.add(card(stray)));
-        String detail =
-                state.nodes().stream().flatMap(SandboxView::detail).findFirst().orElse("");
-        long now = System.currentTimeMillis();
         return new PageView(
                 "etcd-aws sandbox",
                 run,
-                now,
+                System.currentTimeMillis(),
                 headline,
                 since.toEpochMilli(),
                 detail,
-                problems().stream().map(it -> it.shown(null, null)).toList(),
+                problems,
                 cards,
-                recording(),
+                newestSnapshot.map(Instant::toEpochMilli).orElse(0L),
+                recording.orElse(null),
                 events);
     }
 
     /** Of the node that knows the latest changes. */
-    private @Nullable RecordingView recording() {
-        return state.nodes().stream()
-                .flatMap(node -> Stream.ofNullable(node.status().recording()))
-                .max(Comparator.comparingLong(SandboxView::lastRevision))
-                .orElse(null);
+    private Optional<RecordingView> latestRecording(Stream<NodeState> nodes) {
+        long known = recording.map(SandboxView::lastRevision).orElse(0L);
+        return nodes.flatMap(node -> Stream.ofNullable(node.status().recording()))
+                .filter(it -> known == 0 || lastRevision(it) > 0)
+                .max(Comparator.comparingLong(SandboxView::lastRevision));
     }
 
     private static long lastRevision(RecordingView recording) {
@@ -87,30 +120,6 @@ final class SandboxView {
         return node.latest().stream()
                 .filter(round -> !round.converged() && !round.why().isEmpty())
                 .map(round -> "Now: " + node.name() + " decided to " + round.what() + ", because " + round.why());
-    }
-
-    /** Without quorum, a decision only changes if somebody helps. */
-    private List<Problem> problems() {
-        if (headline.severity() == Severity.BAD && state.inService() == 0) {
-            return List.of(ALL_LOST);
-        }
-        Stream<Problem> ofNodes =
-                state.nodes().stream().flatMap(node -> node.status().problems(headline.severity() == Severity.BAD));
-        return Stream.concat(state.nodes().stream().flatMap(SandboxView::fault), ofNodes)
-                .distinct()
-                .toList();
-    }
-
-    private static Stream<Problem> fault(NodeState node) {
-        int number = node.instance().number();
-        if (node.isolated()) {
-            return Stream.of(new Problem(
-                    node.name() + " is isolated", Fix.of("choose Reconnect on its card, or type: heal " + number)));
-        }
-        return node.etcd().filter(EtcdState.HANGS::equals).stream()
-                .map(_ -> new Problem(
-                        "etcd on " + node.name() + " is frozen",
-                        Fix.of("choose More, Resume etcd on its card, or type: resume " + number)));
     }
 
     private InstanceCard card(NodeState node) {
@@ -132,7 +141,7 @@ final class SandboxView {
     private static InstanceCard card(MemberState stray) {
         String health = "its instance is gone";
         return new InstanceCard(
-                stray.id(), stray.name(), "", stray.role(), health, Severity.BAD, "", Move.LEAVING, Map.of());
+                stray.id(), stray.nodeName(), "", stray.role(), health, Severity.BAD, "", Move.LEAVING, Map.of());
     }
 
     private String health(NodeState node) {
@@ -147,7 +156,7 @@ final class SandboxView {
     }
 
     private Severity severity(NodeState node) {
-        boolean mayVote = state.members().isEmpty() ? voters > 0 : node.isVoter();
+        boolean mayVote = state.members().isEmpty() ? !voters.isEmpty() : node.isVoter();
         if (node.serves()) {
             return hasLostQuorum() ? Severity.BUSY : Severity.GOOD;
         }
@@ -155,7 +164,7 @@ final class SandboxView {
     }
 
     private boolean hasLostQuorum() {
-        return voters > 0 && !state.hasQuorum();
+        return !voters.isEmpty() && !state.hasQuorum();
     }
 
     private static Map<String, String> facts(NodeState node) {

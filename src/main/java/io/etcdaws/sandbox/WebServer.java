@@ -38,6 +38,7 @@ record WebServer(
         ActorSystem<?> system,
         LongFunction<PageView> views,
         Supplier<SandboxState> state,
+        RestoreProgress restores,
         WritingClient client,
         Consumer<String> commands) {
     private static final long MOST_MILLIS = 5000;
@@ -113,6 +114,7 @@ record WebServer(
         sandbox.addProperty("desired", state.get().desired());
         sandbox.add("isolated", idsOf(NodeState::isolated));
         sandbox.add("frozen", idsOf(node -> node.etcdIs(SandboxMachine.EtcdState.HANGS)));
+        sandbox.addProperty("restoring", restores.running().isPresent());
         sandbox.add("client", new Gson().toJsonTree(client.recent()));
         JsonObject view = views.apply(after).toJson();
         view.add("sandbox", sandbox);

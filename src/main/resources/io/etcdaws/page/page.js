@@ -10,6 +10,7 @@ let run = 0;
 let lastEvent = 0;
 let lastChange;
 let lastAnswer;
+let sandbox;
 
 const make = (template) => $(template).content.firstElementChild.cloneNode(true);
 
@@ -71,6 +72,12 @@ function moment(at, now) {
   return at.toDateString() === now.toDateString() ? time : `${at.toLocaleDateString("en-GB", { day: "numeric", month: "short" })}, ${time}`;
 }
 
+function backupState({ snapshotAt, recording }, now) {
+  const until = Math.max(snapshotAt ?? 0, ...(recording?.spans ?? []).map((span) => Date.parse(span.to)));
+  if (until > 0) return `restorable up to ${moment(new Date(until), new Date(now))}, ${duration(now - until)} ago`;
+  return snapshotAt === 0 || recording?.spans ? "none" : "not known yet";
+}
+
 function drawHead(view, now) {
   set($("head").dataset, { mood: view.answer.mood });
   setText($("title"), view.title);
@@ -79,6 +86,7 @@ function drawHead(view, now) {
   setText($("times"), view.checkedAt
     ? `For ${duration(now - view.since)}. ${leader ? `Leader: ${leader.name}` : "No leader"}. Last checked ${duration(now - view.checkedAt)} ago.`
     : "");
+  setText($("saved"), `Backup: ${backupState(view, now)}.`);
   setText($("detail"), view.detail);
   list($("problems"), "problem", view.problems, (problem) => problem.text, (element, problem) => {
     fill(element, problem);
@@ -124,13 +132,14 @@ function stretches(recording, now) {
   return all;
 }
 
-function drawBackup(recording, now) {
+function drawBackup({ snapshotAt, recording }, now) {
   set($("backup"), { hidden: !recording });
   if (!recording) return;
   const all = stretches(recording, now);
   const known = recording.behindSeconds > 0 ? `The backup is ${duration(1000 * recording.behindSeconds)} behind.` : "No change is waiting to be saved.";
-  const behind = recording.stale ? "This node cannot tell whether changes are waiting, because its etcd does not answer." : known;
-  setText($("behind"), all.length > 0 ? behind : recording.spans ? "Nothing yet: there is no snapshot." : "The store has not been read yet.");
+  const behind = recording.stale ? "It is unknown whether later changes exist, because etcd has not reported its revision lately." : known;
+  const nothing = recording.spans ? "Nothing yet: there is no snapshot." : "The store has not been read yet.";
+  setText($("behind"), all.length > 0 ? behind : snapshotAt ? `The snapshot from ${moment(new Date(snapshotAt), new Date(now))}.` : nothing);
   set($("bar"), { hidden: all.length === 0 });
   list($("bar"), () => document.createElement("div"), all, (stretch) => stretch.id, (element, stretch) => {
     set(element.dataset, { mood: stretch.mood });
@@ -169,8 +178,8 @@ function drawEvents(view) {
   for (const event of view.events) {
     if (!(timeline.firstElementChild?.children.length < EVENTS_PER_LIST)) timeline.prepend(document.createElement("ol"));
     timeline.firstElementChild.prepend(drawEvent(event));
-    // The decisions and the answer are in the lines above.
-    if (event.topic !== "DECISION" && event.text !== view.answer.text) lastChange = event;
+    // The decisions and the verdict are in the lines above, and a command's output has its own place.
+    if (!["DECISION", "ANSWER"].includes(event.topic) && event.text !== view.answer.text) lastChange = event;
     lastEvent = event.id;
   }
   while (timeline.children.length > MOST_LISTS) timeline.lastElementChild.remove();
@@ -183,9 +192,25 @@ function draw(view, now) {
   }
   drawHead(view, now);
   drawZones(view.cards);
-  drawBackup(view.recording, now);
+  drawBackup(view, now);
   drawEvents(view);
   setText($("last"), lastChange ? `Last, ${duration(now - lastChange.at)} ago: ${lastChange.text}` : "");
+  sandbox?.draw(view);
+}
+
+/** Keeps the focused element on the screen while the page changes. If that element disappears, its section gets the focus. */
+function keepingFocus(change) {
+  const focused = document.activeElement;
+  const section = focused.closest("header, section, aside");
+  if (!section) return change();
+  const { top, bottom } = focused.getBoundingClientRect();
+  change();
+  if (!focused.checkVisibility()) {
+    section.tabIndex = -1;
+    return section.focus({ preventScroll: true });
+  }
+  if (document.activeElement !== focused) focused.focus({ preventScroll: true });
+  if (top >= 0 && Math.floor(bottom) <= innerHeight) focused.scrollIntoView({ block: "nearest" });
 }
 
 /** Events are counted anew when the program has restarted. */
@@ -200,19 +225,21 @@ async function refresh() {
     const answer = await fetch(`view.json?after=${lastEvent}`, { signal: AbortSignal.timeout(5 * EVERY) });
     if (!answer.ok) throw new Error(answer.statusText);
     const view = await answer.json();
-    draw(view, Date.parse(answer.headers.get("date")));
-    lastAnswer = new Date();
-    document.body.classList.remove("stale");
     if (view.sandbox) {
-      (await import("./sandbox.js")).draw(view);
+      sandbox ??= await import("./sandbox.js");
       pause = EVERY / 3;
     }
+    keepingFocus(() => draw(view, Date.parse(answer.headers.get("date"))));
+    lastAnswer = new Date();
+    document.body.className = "";
   } catch (problem) {
     console.warn(problem);
-    document.body.classList.add("stale");
-    $("head").dataset.mood = "BAD";
-    setText($("answer"), "No connection: the page shows the last known state");
-    set(document, { title: "No connection" });
+    // No network is between the browser and the sandbox, so a sandbox that is not just slow has ended.
+    const ended = sandbox && problem.name !== "TimeoutError";
+    document.body.className = ended ? "stale ended" : "stale";
+    $("head").dataset.mood = ended ? "plain" : "BAD";
+    setText($("answer"), ended ? "The sandbox has ended" : "No connection: the page shows the last known state");
+    set(document, { title: ended ? "The sandbox has ended" : "No connection" });
     if (lastAnswer) setText($("times"), `Last answer: ${moment(lastAnswer, new Date())}`);
   }
   setTimeout(refresh, pause);

@@ -10,9 +10,10 @@ const REPAIR = [["Make space", "compact"], ["Back up", "backup"], ["Restore here
 
 const $ = (id) => document.getElementById(id);
 const marks = [];
-let lastMark = 0;
+let asking;
 
-const send = (command) => fetch("command", { method: "POST", body: command });
+/** The next refresh says so if the sandbox has ended. */
+const send = (command) => fetch("command", { method: "POST", body: command }).catch(console.warn);
 
 function button(label, command, name = label) {
   const element = Object.assign(document.createElement("button"), { type: "button", textContent: label });
@@ -38,11 +39,54 @@ function build(stories) {
         <ol id="marks"></ol>
       </div>
     </section>`);
+  $("problems").after(Object.assign(button("", ""), { id: "restore", hidden: true }));
+  document.body.insertAdjacentHTML("beforeend", `
+    <aside id="reply" aria-labelledby="reply-title" hidden>
+      <p><b id="reply-title"></b> <button id="close" type="button">Close</button></p>
+      <pre id="output" role="log" tabindex="0"></pre>
+    </aside>`);
+  $("close").addEventListener("click", () => {
+    asking?.focus();
+    listenFor(null);
+  });
   for (const [name, title] of Object.entries(stories)) $("stories").append(button(title, `story ${name}`));
   for (const [label, command] of GROUP) $("group").append(button(label, command));
   document.addEventListener("click", ({ target }) => {
-    if (target.dataset.command) send(target.dataset.command);
+    if (!target.dataset.command || target.ariaDisabled === "true") return;
+    listenFor(target.closest("#stories") ? null : target);
+    send(target.dataset.command);
   });
+}
+
+/** From now on, the output of commands belongs to this button, if there is one. */
+function listenFor(pressed, title = pressed?.ariaLabel ?? "") {
+  asking = pressed;
+  $("reply").hidden = true;
+  setText($("reply-title"), title);
+  setText($("output"), "");
+}
+
+/** Shows the output at the bottom of the screen, because the timeline may be far away. */
+function drawReply(events) {
+  for (const event of asking ? events : []) {
+    if (event.topic === "COMMAND") listenFor(asking, event.text);
+    if (event.topic !== "ANSWER") continue;
+    $("reply").hidden = false;
+    $("output").append([event.text, ...event.evidence, ""].join("\n"));
+    if (event.evidence.length === 0) $("output").scrollTop = $("output").scrollHeight;
+  }
+}
+
+/** The advised restore has a button in the header. No button begins a restore while another one runs. */
+function drawRestore({ problems, sandbox }) {
+  const command = problems.flatMap((problem) => problem.advice).find((step) => step.command?.startsWith("restore "))?.command;
+  if (command) {
+    const label = command.replace("restore", "Restore on node");
+    set($("restore"), { textContent: label, ariaLabel: label });
+    set($("restore").dataset, { command });
+  }
+  set($("restore"), { hidden: !command && (!sandbox.restoring || $("restore").hidden) });
+  for (const each of document.querySelectorAll("[data-command*=restore]")) set(each, { ariaDisabled: String(sandbox.restoring) });
 }
 
 /** Each card gets its buttons once. */
@@ -89,17 +133,14 @@ function drawPlot(client, events) {
   const rate = recent.reduce((sum, one) => sum + one, 0) / Math.max(1, recent.length);
   setText($("numbers"), `${rate.toFixed(1)} writes per second. In the last 3 minutes: ${failed} failed, `
     + `longest pause ${(client.pause / 1000).toFixed(1)} s.`);
-  for (const event of events) {
-    if (event.topic === "COMMAND" && event.id > lastMark) marks.push(event);
-    lastMark = Math.max(lastMark, event.id);
-  }
+  marks.push(...events.filter((event) => event.topic === "COMMAND"));
   while (marks.length && marks[0].at / 1000 < client.until - SECONDS) marks.shift();
   const item = () => document.createElement("li");
   list($("marks"), item, marks, (mark) => mark.id, (element, mark) => {
-    setText(element, mark.text);
+    set(element, { textContent: mark.text, title: mark.text });
     const share = (SECONDS - 1 - (client.until - mark.at / 1000)) / SECONDS;
     element.style.left = `${100 * share}%`;
-    element.classList.toggle("late", share > 0.7);
+    element.classList.toggle("late", share > 0.5);
   });
 }
 
@@ -108,5 +149,7 @@ export function draw(view) {
   $("group").children[1].dataset.command =
     `capacity ${Math.max(0, view.sandbox.desired - 1)}`;
   view.cards.forEach((card) => drawButtons(card, view.sandbox));
+  drawRestore(view);
+  drawReply(view.events);
   drawPlot(view.sandbox.client, view.events);
 }

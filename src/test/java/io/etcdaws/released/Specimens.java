@@ -47,6 +47,7 @@ public final class Specimens {
             entry(int.class, List.of(1)),
             entry(Integer.class, List.of(1)),
             entry(long.class, List.of(1L)),
+            entry(Long.class, List.of(1L)),
             entry(OptionalLong.class, List.of(OptionalLong.of(1))),
             entry(OptionalDouble.class, List.of(OptionalDouble.of(1))),
             entry(ShellCommand.class, List.of(EtcdAwsCommand.STATUS)),

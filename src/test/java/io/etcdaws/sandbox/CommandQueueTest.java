@@ -75,6 +75,15 @@ class CommandQueueTest {
     }
 
     @Test
+    void losesNoInstanceAfterASnapshotThatWasNotSaved() {
+        runScript("lose all");
+        queue.backupEnded(6);
+        assertEquals("the snapshot was not saved", failure(() -> next(converged(), 0)));
+        queue.backupEnded(0);
+        assertEquals(SandboxAction.parse("lose all"), next(converged(), 1));
+    }
+
+    @Test
     void waitsIfOneOfSeveralRestoresHasSucceeded() {
         runScript("wait voters 3 10m");
         queue.restoreEnded(6, List.of("another node restores"));

@@ -52,6 +52,19 @@ class SandboxProgramCallTest {
         assertTrue(failure(() -> SandboxAction.parse(line)).contains("as its first word: status, doctor"));
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            snapshot restore latest           | snapshot restore latest --yes
+            snapshot restore latest --yes     | snapshot restore latest --yes
+            snapshot restore latest --dry-run | snapshot restore latest --dry-run
+            undo a --revision 7               | undo a --revision 7 --yes
+            help undo                         | help undo
+            snapshot save                     | snapshot save
+            """)
+    void confirmsOnlyTheCommandsThatWouldAsk(String typed, String run) {
+        assertEquals(run, SandboxProgramCall.onAnyNode(typed).confirmed().line());
+    }
+
     @Test
     void readsQuotesAndExpandsNothing() {
         assertEquals(

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param checkedAt when the cluster was last checked, or 0
  * @param since since when the voters have been as the headline says
  * @param detail what happens now
+ * @param snapshotAt when the newest snapshot was taken; 0 if there is none, and missing if that is unknown
  * @param recording missing if no changes are recorded
  * @param events those that the page does not have yet, the oldest first
  */
@@ -30,6 +31,7 @@ public record PageView(
         String detail,
         List<Problem.Shown> problems,
         List<InstanceCard> cards,
+        @Nullable Long snapshotAt,
         @Nullable RecordingView recording,
         List<TimelineEvent> events) {
     private static final Gson GSON = new GsonBuilder().disableHtmlEscaping().create();

@@ -19,6 +19,11 @@ public record RecordingView(
         boolean late,
         @Nullable List<Span> spans,
         boolean endsInGap) {
+    /** The same if the member that has reported it no longer answers. */
+    public RecordingView outdated() {
+        return new RecordingView(behindSeconds, true, failure, late, spans, endsInGap);
+    }
+
     public record Failure(String reason, long seconds) {}
 
     /** Its times are in ISO 8601. */

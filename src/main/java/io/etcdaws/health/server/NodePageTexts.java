@@ -1,5 +1,6 @@
 package io.etcdaws.health.server;
 
+import io.etcdaws.backup.rules.BackupStatus;
 import io.etcdaws.backup.rules.RecordingHealth;
 import io.etcdaws.backup.rules.RestorableRanges;
 import io.etcdaws.health.page.PageHeadline;
@@ -11,6 +12,7 @@ import io.etcdaws.model.Observation;
 import io.etcdaws.model.check.Finding;
 import io.etcdaws.platform.Version;
 import java.time.Duration;
+import java.util.Optional;
 
 /** The texts at the top of a node's page. */
 final class NodePageTexts {
@@ -18,6 +20,13 @@ final class NodePageTexts {
     private static final String VERSION = Version.read();
 
     private NodePageTexts() {}
+
+    /** Returns 0 without a location. A location without a known snapshot may only be unread. */
+    static Optional<Long> snapshotAt(BackupStatus backups) {
+        return backups.location().isEmpty()
+                ? Optional.of(0L)
+                : backups.newest().map(it -> it.takenAt().toEpochMilli());
+    }
 
     static RecordingView recording(RecordingHealth health) {
         return new RecordingView(

@@ -122,6 +122,7 @@ public final class NodeStatusTracker implements RoundListener {
     public synchronized void backups(BackupStatus known) {
         backups = Optional.of(known);
         timeline.backups(known, clock.wallClock());
+        shown = Optional.empty();
     }
 
     /** The argument is empty if no changes are recorded. */
@@ -174,6 +175,7 @@ public final class NodeStatusTracker implements RoundListener {
                         .orElse("The first round is not finished yet."),
                 diagnosis.distinct().stream().map(Finding::shown).toList(),
                 seen.map(it -> InstanceCardBuilder.of(it, quota, expiry)).orElse(List.of()),
+                backups.flatMap(NodePageTexts::snapshotAt).orElse(null),
                 recording.map(NodePageTexts::recording).orElse(null),
                 timeline.after(after));
     }

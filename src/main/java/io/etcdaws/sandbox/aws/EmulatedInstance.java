@@ -2,6 +2,7 @@ package io.etcdaws.sandbox.aws;
 
 import java.time.Instant;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /**
  * An emulated instance.
@@ -35,12 +36,19 @@ public record EmulatedInstance(
     static final String SHUTTING_DOWN = "shutting-down";
     static final String TERMINATED = "terminated";
 
+    private static final Pattern ID = Pattern.compile("\\bi-(\\p{XDigit}{8})\\b");
+
     public EmulatedInstance(int number, String address, String zone, String lifecycle, String state, Instant since) {
         this(number, address, zone, lifecycle, state, since, since, Optional.empty());
     }
 
     public String id() {
         return String.format("i-%08x", number);
+    }
+
+    /** Returns the text with the short names of the nodes in place of their instance ids. */
+    public static String withNodeNames(String text) {
+        return ID.matcher(text).replaceAll(id -> "node " + Long.parseLong(id.group(1), 16));
     }
 
     /** The address in a subnet with IPv6. It ends with the digits of the IPv4 address, as in {@code fd00::77:0:1}. */

@@ -3,15 +3,19 @@ package io.etcdaws.sandbox.machine;
 import io.etcdaws.platform.os.ChildProcess;
 import io.etcdaws.platform.os.ScratchDirectory;
 import io.etcdaws.sandbox.aws.EmulatedInstance;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
@@ -46,7 +50,21 @@ public final class SandboxMachine {
             ActorSystem<?> system,
             SandboxNetwork network,
             SocketOwners owners,
-            boolean automaticRecovery) {}
+            boolean automaticRecovery) {
+        /** Returns when the newest snapshot was saved. */
+        public Optional<Instant> newestSnapshot() {
+            return subdirectories(snapshots.toFile())
+                    .flatMap(Host::subdirectories)
+                    .flatMap(cluster -> Stream.ofNullable(cluster.listFiles((_, name) -> name.endsWith(".db.gz"))))
+                    .flatMap(Stream::of)
+                    .map(file -> Instant.ofEpochMilli(file.lastModified()))
+                    .max(Comparator.naturalOrder());
+        }
+
+        private static Stream<File> subdirectories(File directory) {
+            return Stream.ofNullable(directory.listFiles(File::isDirectory)).flatMap(Stream::of);
+        }
+    }
 
     private static final String ONCE_LOG = "etcd-aws-once.log";
     private static final String PEERS_OF_START = "peers-of-start";
@@ -174,7 +192,8 @@ public final class SandboxMachine {
         Process process = ProcessTree.start(builder.redirectErrorStream(true));
         operatorCommands.add(process);
         BackgroundIo.readLines(process.getInputStream(), output)
-                .thenCompose(_ -> process.onExit())
+                .handle((_, _) -> process) // A kill may close the output first.
+                .thenCompose(Process::onExit)
                 .thenAccept(ended -> exitCode.accept(ended.exitValue()))
                 .whenComplete((_, _) -> operatorCommands.remove(process));
     }
