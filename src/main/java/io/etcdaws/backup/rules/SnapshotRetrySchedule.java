@@ -2,8 +2,6 @@ package io.etcdaws.backup.rules;
 
 import io.etcdaws.model.time.Backoff;
 import java.time.Duration;
-import java.util.Collections;
-import java.util.List;
 
 /**
  * When a node tries again to save a snapshot that the backup is waiting for. Each attempt tests the store first, so an outage costs only
@@ -27,7 +25,8 @@ public record SnapshotRetrySchedule(int reads, long bytes) {
 
     public Duration afterFailure(Duration longest) {
         long affordable = Math.max(LONGEST_IF_SMALL.toSeconds(), bytes / WASTED_BYTES_PER_SECOND);
-        return Collections.min(List.of(Duration.ofSeconds(affordable), afterUselessSnapshot(longest)));
+        Duration pause = afterUselessSnapshot(longest);
+        return pause.toSeconds() < affordable ? pause : Duration.ofSeconds(affordable);
     }
 
     /** A snapshot that is suspect or unreadable stays in the store, so even a small one must become rare. */
