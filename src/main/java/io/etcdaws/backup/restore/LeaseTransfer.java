@@ -26,8 +26,8 @@ import java.util.zip.CRC32C;
 /**
  * Gives a database the leases of another one. Each key that has a lease in either of them gets the state that it has in the other one.
  *
- * <p>Such a key loses its whole history, because etcd would otherwise derive its create revision and its version from that history. The keys are sorted
- * on the disk, because there can be millions.
+ * <p>Such a key loses its whole history, because etcd would otherwise derive its create revision and its version from that history. The changes are
+ * sorted on the disk, because there can be millions of keys, and millions of revisions of one key.
  */
 final class LeaseTransfer {
     private static final String LEASES = "lease";
@@ -153,11 +153,12 @@ final class LeaseTransfer {
         });
     }
 
+    /** Sorts the changes by their keys. The last change of each key comes first. */
     private DiskSort<Change> historyOf(Optional<DatabaseFile> file, UndoScratchSpace scratch) throws IOException {
         DiskSort<Change> history = new DiskSort<>(Change::read, scratch);
         if (file.isPresent()) {
-            file.get().visit(DatabaseFile.KEYS, (position, stored) -> {
-                lastNumber = Math.max(lastNumber, position.getLong(POSITION_BYTES - Long.BYTES));
+            file.get().visitBackwards(DatabaseFile.KEYS, (position, stored) -> {
+ lastNumber = Math.max(lastNumber, position.getLong(POSITION_BYTES - Long.BYTES));
                 EtcdKey key = keyIn(stored);
                 if (filter.get(bitOf(key))) {
                     CRC32C checksum = new CRC32C();
@@ -178,33 +179,37 @@ final class LeaseTransfer {
             EtcdKey key = Stream.concat(ofData.nextKey().stream(), ofOther.nextKey().stream())
                     .min(EtcdKey::compareTo)
                     .orElseThrow();
-            List<EtcdKey> positions = new ArrayList<>();
-            Optional<Change> then = take(key, ofData, positions::add);
-            Optional<Change> now = from.equals(Optional.of(data)) ? then : take(key, ofOther, _ -> {});
+            Optional<Change> last = take(key, ofData);
+            Optional<Change> then = last.filter(Change::isWrite);
+            Optional<Change> now = from.equals(Optional.of(data))
+                    ? then
+                    : take(key, ofOther).filter(Change::isWrite);
             count(then, now);
             boolean follows = hasLease(then) || (hasLease(now) && (then.isEmpty() || !isRepeated));
             if (follows && !isSame(then, now)) {
-                for (EtcdKey position : positions) {
-                    moves.add(new Move(position, Move.NOWHERE));
+                for (Optional<Change> old = last; old.isPresent(); old = take(key, ofData)) {
+                    moves.add(new Move(old.get().position(), Move.NOWHERE));
                 }
                 if (now.isPresent()) {
                     moves.add(new Move(
                             freePositionIn(now.get().revision()), now.get().position()));
                 }
             }
+            skip(key, ofData);
+            skip(key, ofOther);
         }
         return moves;
     }
 
-    /** Takes the history of a key, and returns its last write, or empty if the key does not exist in the end. */
-    private static Optional<Change> take(EtcdKey key, DiskSort<Change> history, Consumer<EtcdKey> positions)
-            throws IOException {
-        Optional<Change> last = Optional.empty();
+    /** Takes the latest change of a key that the history still has. */
+    private static Optional<Change> take(EtcdKey key, DiskSort<Change> history) throws IOException {
+        return history.nextKey().equals(Optional.of(key)) ? Optional.of(history.take()) : Optional.empty();
+    }
+
+    private static void skip(EtcdKey key, DiskSort<Change> history) throws IOException {
         while (history.nextKey().equals(Optional.of(key))) {
-            last = Optional.of(history.take());
-            positions.accept(last.get().position());
+            history.take();
         }
-        return last.filter(Change::isWrite);
     }
 
     private void count(Optional<Change> then, Optional<Change> now) {

@@ -12,6 +12,12 @@ import java.util.PriorityQueue;
 public final class DiskSort<T extends DiskSort.Item> {
     private static final int RUN_BYTES = 4 * 1024 * 1024;
 
+    /** All runs share this much memory while they are read. */
+    private static final int READING_BYTES = 1024 * 1024;
+
+    private static final int SMALLEST_BUFFER_BYTES = 256;
+    private static final int LARGEST_BUFFER_BYTES = 16 * 1024;
+
     /** What Java needs for an item beside its key. */
     private static final int ITEM_BYTES = 110;
 
@@ -26,7 +32,10 @@ public final class DiskSort<T extends DiskSort.Item> {
         T read(DataInputStream in) throws IOException;
     }
 
-    /** Items that were sorted in memory, and the next of them. */
+    /** Says where items that were sorted in memory are stored. */
+    private record StoredRun(long start, int items) {}
+
+    /** A run that is being read, and its next item. */
     private record Run<T extends Item>(int number, DataInputStream rest, int left, T next)
             implements Comparable<Run<T>> {
         @Override
@@ -39,8 +48,10 @@ public final class DiskSort<T extends DiskSort.Item> {
     private final Decoder<T> decoder;
     private final SpillBuffer sorted;
     private final List<T> recent = new ArrayList<>();
+    private final List<StoredRun> stored = new ArrayList<>();
     private final PriorityQueue<Run<T>> runs = new PriorityQueue<>();
     private long recentBytes;
+    private boolean isReading;
 
     public DiskSort(Decoder<T> decoder, UndoScratchSpace scratch) {
         this.decoder = decoder;
@@ -56,14 +67,27 @@ public final class DiskSort<T extends DiskSort.Item> {
     }
 
     private void endRun() throws IOException {
-        long start = sorted.size();
+        stored.add(new StoredRun(sorted.size(), recent.size()));
         recent.sort((one, other) -> one.key().compareTo(other.key()));
         for (T item : recent) {
             sorted.append(item.toBytes());
         }
-        queue(runs.size(), sorted.readFrom(start), recent.size());
         recent.clear();
         recentBytes = 0;
+    }
+
+    /** Begins with the first item, also if items were taken already. Nothing can be added from then on. */
+    public void rewind() throws IOException {
+        if (!recent.isEmpty()) {
+            endRun();
+        }
+        isReading = true;
+        runs.clear();
+        for (int number = 0; number < stored.size(); number++) {
+            int bufferBytes = Math.clamp(READING_BYTES / stored.size(), SMALLEST_BUFFER_BYTES, LARGEST_BUFFER_BYTES);
+            StoredRun run = stored.get(number);
+            queue(number, sorted.readFrom(run.start, bufferBytes), run.items);
+        }
     }
 
     private void queue(int number, DataInputStream rest, int left) throws IOException {
@@ -74,8 +98,8 @@ public final class DiskSort<T extends DiskSort.Item> {
 
     /** The key of the next item. Nothing can be added from then on. */
     public Optional<EtcdKey> nextKey() throws IOException {
-        if (!recent.isEmpty()) {
-            endRun();
+        if (!isReading) {
+            rewind();
         }
         return runs.isEmpty()
                 ? Optional.empty()

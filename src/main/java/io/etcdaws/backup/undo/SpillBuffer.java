@@ -56,7 +56,11 @@ final class SpillBuffer implements Closeable {
     }
 
     DataInputStream readFrom(long position) throws IOException {
-        return new DataInputStream(new BufferedInputStream(bytesFrom(position), BUFFER_BYTES));
+        return readFrom(position, BUFFER_BYTES);
+    }
+
+    DataInputStream readFrom(long position, int bufferBytes) throws IOException {
+        return new DataInputStream(new BufferedInputStream(bytesFrom(position), bufferBytes));
     }
 
     private InputStream bytesFrom(long start) throws IOException {

@@ -25,7 +25,7 @@ final class BboltTreeWriter {
     /** An element of a leaf has a value, and one of a branch has a child. */
     private record Element(ByteBuffer key, ByteBuffer value, long child) {
         static Element ofChild(ByteBuffer firstKey, long page) {
-            return new Element(firstKey, ByteBuffer.allocate(0), page);
+            return new Element(copyOf(firstKey), ByteBuffer.allocate(0), page);
         }
 
         long bytes() {
@@ -46,7 +46,12 @@ final class BboltTreeWriter {
     }
 
     void add(ByteBuffer key, ByteBuffer value) throws IOException {
-        add(0, new Element(key, value, 0));
+        add(0, new Element(copyOf(key), value.remaining() < pages.pageBytes() ? copyOf(value) : value, 0));
+    }
+
+    /** Many small parts wait for their page. Each of them could otherwise keep a large page of the old tree in memory. */
+    private static ByteBuffer copyOf(ByteBuffer part) {
+        return ByteBuffer.allocate(part.remaining()).put(part.duplicate()).flip();
     }
 
     /** Adds all entries of a leaf that the file has already. */

@@ -221,10 +221,15 @@ public final class DatabaseFile implements Closeable {
         visit(bucket, false, visitor);
     }
 
+    /** Visits a bucket from its last entry to its first. */
+    public void visitBackwards(String bucket, Visitor visitor) throws IOException {
+        visit(bucket, true, visitor);
+    }
+
     /** Visits only the last entry of a bucket. */
     void visitLast(String bucket, Visitor visitor) throws IOException {
-        visit(bucket, true, (key, value) -> {
-            visitor.visit(key, value);
+        visitBackwards(bucket, (key, value) -> {
+ visitor.visit(key, value);
             return false;
         });
     }
