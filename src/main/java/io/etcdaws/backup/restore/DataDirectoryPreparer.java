@@ -67,6 +67,8 @@ record DataDirectoryPreparer(
         fitQuota(database, source, findings);
         RestoreCandidate data = database.data();
         long size = Files.size(database.file());
+        // The test needs a copy, and the database may have grown since it was fetched.
+        workspace.requireFree(source.nameOfFile(), size);
         // A key with a lease can be later than the data.
         long revision = ChangeReplayer.revisionOf(database.file());
         // Old members would take a cluster with the same token for theirs.
@@ -236,8 +238,7 @@ record DataDirectoryPreparer(
                     .during(() -> ports.machine().serveInScratch(copy));
             ScratchDirectory.deleteTree(copy);
             if (denied.isPresent()) {
-                Optional<RestoreCandidate> ofUsers =
-                        kept.newest().filter(_ -> kept.users().from() == LeasesAndUsers.Origin.NEWEST);
+                Optional<RestoreCandidate> ofUsers = kept.sourceOfUsers();
                 throw new CommandFailedException(
                         ExitCode.CONFIGURATION,
                         ProblemText.of(ofUsers.orElse(source.candidate()).description()

@@ -13,12 +13,10 @@ import java.io.DataInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
@@ -39,6 +37,9 @@ final class LeaseTransfer {
 
     /** Describes one stored write or deletion. */
     private record Change(EtcdKey key, EtcdKey position, long lease, long checksum) implements DiskSort.Item {
+        /** What a write takes on the disk beside its key. */
+        static final int FIXED_BYTES = 2 * Integer.BYTES + POSITION_BYTES + 2 * Long.BYTES;
+
         static Change read(DataInputStream in) throws IOException {
             return new Change(readKey(in), readKey(in), in.readLong(), in.readLong());
         }
@@ -60,6 +61,7 @@ final class LeaseTransfer {
     /** Says which position of the other database a position gets its content from. Without one, it is deleted. */
     private record Move(EtcdKey key, EtcdKey from) implements DiskSort.Item {
         static final EtcdKey NOWHERE = new EtcdKey("");
+        static final int DELETION_BYTES = 2 * Integer.BYTES + POSITION_BYTES;
 
         static Move read(DataInputStream in) throws IOException {
             return new Move(readKey(in), readKey(in));
@@ -85,6 +87,11 @@ final class LeaseTransfer {
     /** The highest number in any position so far. Two histories can have different keys at one position. */
     private long lastNumber;
 
+    /** An estimate, because it lacks the changes of those keys that have no lease. */
+    private long bytesToSort;
+
+    private Optional<DiskSort<Move>> moves = Optional.empty();
+
     /**
      * {@code from} may be the data itself. If it is empty, all leases end.
      *
@@ -106,27 +113,32 @@ final class LeaseTransfer {
         return ids.build().sorted().toArray();
     }
 
-    /** Passes the changes to an editor of the data. With {@code needKeys}, each lease without a key ends. */
-    LeasesAndUsers.Leases apply(DatabaseEditor editor, boolean needKeys, RestoreWorkspace workspace)
-            throws IOException {
-        boolean dataHasLeases = leasesIn(data).length > 0;
-        if (dataHasLeases) {
-            addToFilter(data);
+    /** Compares the keys of both databases. The scratch space must stay open until the last call of {@link #passTo}. */
+    LeasesAndUsers.Leases compare(UndoScratchSpace scratch) throws IOException {
+        if (leasesIn(data).length > 0) {
+            addToFilter(data, other().isPresent() || from.isEmpty() ? Move.DELETION_BYTES : 0);
         }
         if (leases.length > 0 && other().isPresent()) {
-            addToFilter(other().get());
+            addToFilter(other().get(), 0);
         }
         if (!filter.isEmpty()) {
-            try (UndoScratchSpace scratch = new UndoScratchSpace(workspace.file(""))) {
-                DiskSort<Move> moves = compareKeys(scratch);
-                if (moves.nextKey().isPresent()) {
-                    editor.edit(data, DatabaseFile.KEYS, () -> nextEdit(moves));
-                }
+            scratch.requireSpaceForBuffers(bytesToSort);
+            moves = Optional.of(compareKeys(scratch));
+        }
+        LeasesAndUsers.Origin origin = other().isPresent() ? LeasesAndUsers.Origin.NEWEST : LeasesAndUsers.Origin.DATA;
+        return new LeasesAndUsers.Leases(from.isEmpty() ? LeasesAndUsers.Origin.NONE : origin, kept, ended);
+    }
+
+    /** Passes the changes to an editor of the data. With {@code needKeys}, each lease without a key ends. */
+    void passTo(DatabaseEditor editor, boolean needKeys) throws IOException {
+        if (moves.isPresent()) {
+            DiskSort<Move> sorted = moves.get();
+            sorted.rewind();
+            if (sorted.nextKey().isPresent()) {
+                editor.edit(data, DatabaseFile.KEYS, () -> nextEdit(sorted));
             }
         }
         editor.replaceIfDifferent(data, LEASES, visitor -> visitLeases(needKeys, visitor));
-        LeasesAndUsers.Origin origin = other().isPresent() ? LeasesAndUsers.Origin.NEWEST : LeasesAndUsers.Origin.DATA;
-        return new LeasesAndUsers.Leases(from.isEmpty() ? LeasesAndUsers.Origin.NONE : origin, kept, ended);
     }
 
     private Optional<DatabaseFile> other() {
@@ -144,10 +156,12 @@ final class LeaseTransfer {
         }
     }
 
-    private void addToFilter(DatabaseFile file) throws IOException {
+    private void addToFilter(DatabaseFile file, int bytesOfMove) throws IOException {
         file.visit(DatabaseFile.KEYS, (_, stored) -> {
             if (leaseIn(stored) != 0) {
-                filter.set(bitOf(keyIn(stored)));
+                EtcdKey key = keyIn(stored);
+                filter.set(bitOf(key));
+                bytesToSort += Change.FIXED_BYTES + key.bytes().length() + bytesOfMove;
             }
             return true;
         });
@@ -158,7 +172,7 @@ final class LeaseTransfer {
         DiskSort<Change> history = new DiskSort<>(Change::read, scratch);
         if (file.isPresent()) {
             file.get().visitBackwards(DatabaseFile.KEYS, (position, stored) -> {
- lastNumber = Math.max(lastNumber, position.getLong(POSITION_BYTES - Long.BYTES));
+                lastNumber = Math.max(lastNumber, position.getLong(POSITION_BYTES - Long.BYTES));
                 EtcdKey key = keyIn(stored);
                 if (filter.get(bitOf(key))) {
                     CRC32C checksum = new CRC32C();
@@ -174,31 +188,30 @@ final class LeaseTransfer {
     private DiskSort<Move> compareKeys(UndoScratchSpace scratch) throws IOException {
         DiskSort<Change> ofData = historyOf(Optional.of(data), scratch);
         DiskSort<Change> ofOther = historyOf(other(), scratch);
-        DiskSort<Move> moves = new DiskSort<>(Move::read, scratch);
+        DiskSort<Move> sorted = new DiskSort<>(Move::read, scratch);
         while (ofData.nextKey().isPresent() || ofOther.nextKey().isPresent()) {
             EtcdKey key = Stream.concat(ofData.nextKey().stream(), ofOther.nextKey().stream())
                     .min(EtcdKey::compareTo)
                     .orElseThrow();
             Optional<Change> last = take(key, ofData);
             Optional<Change> then = last.filter(Change::isWrite);
-            Optional<Change> now = from.equals(Optional.of(data))
-                    ? then
-                    : take(key, ofOther).filter(Change::isWrite);
+            Optional<Change> now =
+                    from.equals(Optional.of(data)) ? then : take(key, ofOther).filter(Change::isWrite);
             count(then, now);
             boolean follows = hasLease(then) || (hasLease(now) && (then.isEmpty() || !isRepeated));
             if (follows && !isSame(then, now)) {
                 for (Optional<Change> old = last; old.isPresent(); old = take(key, ofData)) {
-                    moves.add(new Move(old.get().position(), Move.NOWHERE));
+                    sorted.add(new Move(old.get().position(), Move.NOWHERE));
                 }
                 if (now.isPresent()) {
-                    moves.add(new Move(
+                    sorted.add(new Move(
                             freePositionIn(now.get().revision()), now.get().position()));
                 }
             }
             skip(key, ofData);
             skip(key, ofOther);
         }
-        return moves;
+        return sorted;
     }
 
     /** Takes the latest change of a key that the history still has. */
@@ -243,11 +256,11 @@ final class LeaseTransfer {
                 .array());
     }
 
-    private Optional<DatabaseEditor.Edit> nextEdit(DiskSort<Move> moves) throws IOException {
-        if (moves.nextKey().isEmpty()) {
+    private Optional<DatabaseEditor.Edit> nextEdit(DiskSort<Move> sorted) throws IOException {
+        if (sorted.nextKey().isEmpty()) {
             return Optional.empty();
         }
-        Move move = moves.take();
+        Move move = sorted.take();
         return Optional.of(new DatabaseEditor.Edit(
                 bytesOf(move.key()),
                 move.from().equals(Move.NOWHERE)

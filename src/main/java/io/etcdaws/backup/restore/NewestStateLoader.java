@@ -113,6 +113,9 @@ final class NewestStateLoader {
                 RestoreCandidate state = next.orElseThrow();
                 try {
                     return Optional.of(transferFrom(state, loader, fetcher, goesOnHere.test(state)));
+                } catch (RestoreWorkspace.NoRoomToEdit e) {
+                    // The state was read, so an older one is no remedy.
+                    throw e;
                 } catch (IOException | CommandFailedException e) {
                     boolean isDistrusted = state.isStored()
                             && (e instanceof DamagedSnapshotException || e instanceof RestoreDrill.WrongData);

@@ -1,5 +1,6 @@
 package io.etcdaws.backup.restore;
 
+import io.etcdaws.backup.undo.UndoScratchSpace;
 import io.etcdaws.backup.restore.rules.LeasesAndUsers;
 import io.etcdaws.backup.restore.rules.NewestStateRules;
 import io.etcdaws.backup.restore.rules.RestoreCandidate;
@@ -29,38 +30,63 @@ record NewestStateTransfer(RestoreRequest request, RestoreWorkspace workspace) {
      */
     record State(RestoreCandidate data, Path file, boolean isReplayed) {}
 
-    /** Changes the file of the data. If {@code newest} is the data itself, no newer state is known. With {@code isRepeated}, a later state will follow. */
+    /**
+     * Changes the file of the data. If {@code newest} is the data itself, no newer state is known. With {@code isRepeated}, a later state will follow.
+     *
+     * @throws RestoreWorkspace.NoRoomToEdit before it changes the file
+     */
     LeasesAndUsers apply(State data, State newest, boolean isRepeated) throws IOException {
         boolean isOwn = newest.equals(data);
         try (DatabaseFile target = new DatabaseFile(data.file());
                 DatabaseFile other = new DatabaseFile(newest.file());
-                DatabaseEditor editor = DatabaseEditor.of(target)) {
+                UndoScratchSpace scratch = new UndoScratchSpace(workspace.file(""), workspace::requireRoomToEdit)) {
             DatabaseFile from = isOwn ? target : other;
-            LeasesAndUsers.Leases leases = new LeaseTransfer(
-                            target, Optional.of(from).filter(_ -> !request.revokesLeases()), isRepeated)
-                    .apply(editor, newest.isReplayed(), workspace);
+            LeaseTransfer transfer =
+                    new LeaseTransfer(target, Optional.of(from).filter(any -> !request.revokesLeases()), isRepeated);
+            LeasesAndUsers.Leases leases = transfer.compare(scratch);
             boolean hasLaterUsers = new NewestStateRules(data.data())
                     .hasLaterUsers(target.usersVersion(), newest.data(), from.usersVersion());
-            LeasesAndUsers.Users users = transferUsers(
-                    target, hasLaterUsers ? target : from, !isOwn && !hasLaterUsers && !request.oldUsers(), editor);
-            editor.commit();
-            return new LeasesAndUsers(Optional.of(newest.data()).filter(_ -> !isOwn), false, leases, users);
+            boolean takesUsers = !isOwn && !hasLaterUsers && !request.oldUsers();
+            LeasesAndUsers.Users users = compareUsers(
+                    target,
+                    hasLaterUsers ? target : from,
+                    takesUsers ? LeasesAndUsers.Origin.NEWEST : LeasesAndUsers.Origin.DATA);
+            edit(target, scratch.bufferedBytes() + (isOwn ? 0 : other.size()), editor -> {
+                transfer.passTo(editor, newest.isReplayed());
+                if (takesUsers) {
+                    copyUsers(other, target, editor);
+                }
+            });
+            return new LeasesAndUsers(Optional.of(newest.data()).filter(any -> !isOwn), false, leases, users);
         }
     }
 
-    private static LeasesAndUsers.Users transferUsers(
-            DatabaseFile data, DatabaseFile newest, boolean takes, DatabaseEditor editor) throws IOException {
-        if (takes) {
-            for (String bucket : List.of(USERS, ROLES, AUTHENTICATION)) {
-                editor.replaceIfDifferent(data, bucket, visitor -> newest.visit(bucket, visitor));
+    /** Counts the pages before it writes them. {@code temporary} are the bytes that are deleted after this transfer. */
+    private void edit(DatabaseFile data, long temporary, DatabaseEditor.Changes changes) throws IOException {
+        long added = DatabaseEditor.bytesAddedBy(changes, data);
+        if (added > 0) {
+            workspace.requireRoomToGrow(data.size(), added, temporary);
+            try (DatabaseEditor editor = DatabaseEditor.of(data)) {
+                changes.passTo(editor);
+                editor.commit();
             }
         }
+    }
+
+    private static void copyUsers(DatabaseFile from, DatabaseFile data, DatabaseEditor editor) throws IOException {
+        for (String bucket : List.of(USERS, ROLES, AUTHENTICATION)) {
+            editor.replaceIfDifferent(data, bucket, visitor -> from.visit(bucket, visitor));
+        }
+    }
+
+    private static LeasesAndUsers.Users compareUsers(DatabaseFile data, DatabaseFile newest, LeasesAndUsers.Origin from)
+            throws IOException {
         Map<EtcdKey, ByteBuffer> users = entriesOf(data, USERS);
         Map<EtcdKey, ByteBuffer> newestUsers = entriesOf(newest, USERS);
         return new LeasesAndUsers.Users(
-                takes ? LeasesAndUsers.Origin.NEWEST : LeasesAndUsers.Origin.DATA,
+                from,
                 !users.isEmpty() || !newestUsers.isEmpty(),
-                (takes ? newest : data).requiresLogin(),
+                (from == LeasesAndUsers.Origin.DATA ? data : newest).requiresLogin(),
                 data.requiresLogin(),
                 UserDifference.between(users, newestUsers),
                 UserDifference.between(entriesOf(data, ROLES), entriesOf(newest, ROLES)));

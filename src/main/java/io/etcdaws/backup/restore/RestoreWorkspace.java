@@ -23,27 +23,44 @@ final class RestoreWorkspace implements Closeable {
     /** This much space stays free for the logs of two etcd processes, and so that the etcd of this node can keep running. */
     private static final long SPARE_BYTES = 256L * 1024 * 1024;
 
+    /** The restored data has its log by then, and only one etcd is left to start. */
+    private static final long SPARE_BYTES_AFTER_STOP = SPARE_BYTES / 4;
+
+    /** The database fits, but not with the changes that the restore must make to it. */
+    static final class NoRoomToEdit extends IOException {
+        NoRoomToEdit(String message) {
+            super(message);
+        }
+    }
+
     private record Kept(Optional<Snapshot> description, SnapshotFile file) {}
 
     private final Path parent;
     private final int copies;
+    private final long spare;
     private final Path shown;
     private Optional<Kept> kept = Optional.empty();
     private Optional<ScratchDirectory> directory = Optional.empty();
 
     RestoreWorkspace(Path parent) {
-        this(parent, 2, parent.resolveSibling(""));
+        this(parent, 2, SPARE_BYTES, parent.resolveSibling(""));
     }
 
-    private RestoreWorkspace(Path parent, int copies, Path shown) {
+    private RestoreWorkspace(Path parent, int copies, long spare, Path shown) {
         this.parent = parent;
         this.copies = copies;
+        this.spare = spare;
         this.shown = shown;
     }
 
     /** Returns a workspace for a database that is only read, while the restored one has no second copy. */
     RestoreWorkspace beside(String name) throws IOException {
-        return new RestoreWorkspace(file(name), 1, shown);
+        return new RestoreWorkspace(file(name), 1, spare, shown);
+    }
+
+    /** The same after this node's etcd has stopped. It may use a part of the space that the plan has left free. */
+    RestoreWorkspace afterStop() throws IOException {
+        return new RestoreWorkspace(file("stopped"), 1, SPARE_BYTES_AFTER_STOP, shown);
     }
 
     Path file(String name) throws IOException {
@@ -55,7 +72,11 @@ final class RestoreWorkspace implements Closeable {
 
     /** Returns the size of the largest database that fits. A restore needs two copies at a time. */
     long room() throws IOException {
-        return (Files.getFileStore(file("")).getUsableSpace() - SPARE_BYTES) / copies;
+        return usable() / copies;
+    }
+
+    private long usable() throws IOException {
+        return Files.getFileStore(file("")).getUsableSpace() - spare;
     }
 
     /** Returns the free space that the restore of a database of this size needs. */
@@ -64,13 +85,38 @@ final class RestoreWorkspace implements Closeable {
     }
 
     void requireRoom(String name, long size) throws IOException {
-        long missing = copies * (size - room());
+        requireFree(name, copies * size);
+    }
+
+    /** Fails unless this many bytes can be written. */
+    void requireFree(String name, long bytes) throws IOException {
+        long missing = bytes - usable();
         if (missing > 0) {
-            throw new IOException(name + " needs " + ObservationText.size((missing + 999_999) / 1_000_000 * 1_000_000)
-                    + " more free space in "
-                    + shown
-                    + ". Enlarge the disk, or move old data (member.old-*, replaced-*.db) to another one");
+            throw new IOException(describeLack(name, missing));
         }
+    }
+
+    /**
+     * Fails unless a database can grow, and still has room for its copies afterwards.
+     *
+     * @param temporary the bytes that are deleted before the database is copied
+     */
+    void requireRoomToGrow(long size, long added, long temporary) throws IOException {
+        requireRoomToEdit(added + Math.max(0, (copies - 1) * (size + added) - temporary));
+    }
+
+    /** Fails unless an edit of the leases and users can write this many bytes. */
+    void requireRoomToEdit(long bytes) throws IOException {
+        long missing = bytes - usable();
+        if (missing > 0) {
+            throw new NoRoomToEdit(describeLack("the transfer of the leases and users", missing));
+        }
+    }
+
+    private String describeLack(String name, long missing) {
+        return name + " needs " + ObservationText.size(Math.ceilDiv(missing, 1_000_000) * 1_000_000)
+                + " more free space in " + shown
+                + ". Enlarge the disk, or move old data (member.old-*, replaced-*.db) to another one";
     }
 
     /** Returns the path to unpack a snapshot to before the data is chosen. The snapshot that was kept there is forgotten. */

@@ -56,7 +56,7 @@ record StoppedStateTransfer(DataDirectoryPreparer preparer, DataDirectorySwap da
                 || DataDifferenceNote.ofDatabase(stopped).exists()) {
             return false;
         }
-        try (RestoreWorkspace workspace = preparer.workspace().beside("stopped")) {
+        try (RestoreWorkspace workspace = preparer.workspace().afterStop()) {
             State last = withLog(stopped, planned, workspace);
             if (last.data().version().revision() < planned.revision()) {
                 return false;

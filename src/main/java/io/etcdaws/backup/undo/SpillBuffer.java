@@ -12,7 +12,7 @@ import java.nio.ByteBuffer;
 /** Holds bytes that do not fit into memory in an {@link UnlinkedTempFile}. It joins small writes, and checks the free space. */
 final class SpillBuffer implements Closeable {
     private static final int BUFFER_BYTES = 16 * 1024;
-    private static final long BYTES_BETWEEN_CHECKS = 16L * 1024 * 1024;
+    static final long BYTES_BETWEEN_CHECKS = 16L * 1024 * 1024;
 
     private final UndoScratchSpace scratch;
     private final UnlinkedTempFile file;

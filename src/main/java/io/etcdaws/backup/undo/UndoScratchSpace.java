@@ -17,13 +17,22 @@ public final class UndoScratchSpace implements Closeable {
     /** The disk may be etcd's. */
     private static final long SPARE_BYTES = 256L * 1024 * 1024;
 
-    private final Path parent;
+    /** Fails unless this many more bytes may be written. */
+    public interface Limit {
+        void require(long bytes) throws IOException;
+    }
+
+    private final Limit limit;
     private final ScratchDirectory directory;
     private final List<SpillBuffer> buffers = new ArrayList<>();
 
     public UndoScratchSpace(Path parent) throws IOException {
-        directory = ScratchDirectory.in(parent);
-        this.parent = parent;
+        this(parent, bytes -> requireSpare(parent, bytes));
+    }
+
+    public UndoScratchSpace(Path parent, Limit limit) throws IOException {
+        this.directory = ScratchDirectory.in(parent);
+        this.limit = limit;
     }
 
     public Path directory() {
@@ -36,7 +45,21 @@ public final class UndoScratchSpace implements Closeable {
         return buffer;
     }
 
+    /** Returns the bytes that its buffers have on the disk. */
+    public long bufferedBytes() {
+        return buffers.stream().mapToLong(SpillBuffer::size).sum();
+    }
+
     public void requireSpace(long bytes) throws IOException {
+        limit.require(bytes);
+    }
+
+    /** Fails unless its buffers can take this many bytes. */
+    public void requireSpaceForBuffers(long bytes) throws IOException {
+        requireSpace(bytes + SpillBuffer.BYTES_BETWEEN_CHECKS);
+    }
+
+    private static void requireSpare(Path parent, long bytes) throws IOException {
         long free = Files.getFileStore(parent).getUsableSpace();
         if (free < bytes + SPARE_BYTES) {
             throw new IOException(parent + " has only " + ObservationText.size(free)

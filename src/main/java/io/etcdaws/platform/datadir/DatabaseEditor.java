@@ -40,12 +40,18 @@ public final class DatabaseEditor implements Closeable {
         Optional<Edit> next() throws IOException;
     }
 
+    /** Passes the same changes to each editor that it gets. */
+    public interface Changes {
+        void passTo(DatabaseEditor editor) throws IOException;
+    }
+
     private final FileChannel channel;
     private final BboltMetaReader.Meta before;
     private final SortedMap<String, ByteBuffer> buckets;
     private final ByteBuffer unwritten = ByteBuffer.allocate(BUFFER_BYTES);
     private final Appender pages = new Appender();
     private long nextPage;
+    private boolean onlyCounts;
 
     private DatabaseEditor(FileChannel channel, BboltMetaReader.Meta before, Map<String, ByteBuffer> buckets)
             throws IOException {
@@ -59,6 +65,19 @@ public final class DatabaseEditor implements Closeable {
     public static DatabaseEditor of(DatabaseFile file) throws IOException {
         Map<String, ByteBuffer> buckets = file.buckets();
         return new DatabaseEditor(FileChannel.open(file.path(), StandardOpenOption.WRITE), file.meta(), buckets);
+    }
+
+    /** Returns by how many bytes the commit of these changes would enlarge the database. It writes nothing. */
+    public static long bytesAddedBy(Changes changes, DatabaseFile file) throws IOException {
+        Map<String, ByteBuffer> buckets = file.buckets();
+        try (DatabaseEditor editor = new DatabaseEditor(FileChannel.open(file.path()), file.meta(), buckets)) {
+            editor.onlyCounts = true;
+            changes.passTo(editor);
+            if (editor.hasChanges()) {
+                editor.appendRoot();
+            }
+            return editor.nextPage * file.meta().pageBytes() - file.size();
+        }
     }
 
     /** Begins a new file without buckets. */
@@ -133,14 +152,10 @@ public final class DatabaseEditor implements Closeable {
 
     /** Makes all changes visible at once, and removes a checksum from the end of the file. Without changes, it writes nothing. */
     public void commit() throws IOException {
-        if (nextPage == before.pages()) {
+        if (!hasChanges()) {
             return;
         }
-        BboltTreeWriter tree = new BboltTreeWriter(pages, true);
-        for (Map.Entry<String, ByteBuffer> bucket : buckets.entrySet()) {
-            tree.add(ISO_8859_1.encode(bucket.getKey()), bucket.getValue());
-        }
-        long root = tree.finish();
+        long root = appendRoot();
         drain();
         channel.truncate(nextPage * before.pageBytes());
         // Two transactions, so that both meta pages have the new state.
@@ -149,6 +164,19 @@ public final class DatabaseEditor implements Closeable {
             channel.position(transaction % DatabaseFile.META_PAGES * before.pageBytes());
             drain();
         }
+    }
+
+    private boolean hasChanges() {
+        return nextPage > before.pages();
+    }
+
+    /** Appends the tree of the buckets, and returns its root page. */
+    private long appendRoot() throws IOException {
+        BboltTreeWriter tree = new BboltTreeWriter(pages, true);
+        for (Map.Entry<String, ByteBuffer> bucket : buckets.entrySet()) {
+            tree.add(ISO_8859_1.encode(bucket.getKey()), bucket.getValue());
+        }
+        return tree.finish();
     }
 
     private void drain() throws IOException {
@@ -188,7 +216,7 @@ public final class DatabaseEditor implements Closeable {
         }
 
         private void write(ByteBuffer part) throws IOException {
-            while (part.hasRemaining()) {
+            while (!onlyCounts && part.hasRemaining()) {
                 int count = Math.min(part.remaining(), unwritten.remaining());
                 unwritten.put(part.slice(part.position(), count));
                 part.position(part.position() + count);

@@ -84,9 +84,17 @@ class DatabaseEditorTest {
         edits.forEach((key, value) -> queue.add(new DatabaseEditor.Edit(keyOf(key), value)));
         try (DatabaseFile file = new DatabaseFile(path);
                 DatabaseEditor editor = DatabaseEditor.of(file)) {
-            editor.edit(file, BUCKET, () -> Optional.ofNullable(queue.poll()));
+            DatabaseEditor.Changes changes = it -> {
+                Queue<DatabaseEditor.Edit> rest = new ArrayDeque<>(queue);
+                it.edit(file, BUCKET, () -> Optional.ofNullable(rest.poll()));
+            };
+            long before = Files.size(path);
+            long added = DatabaseEditor.bytesAddedBy(changes, file);
+            assertEquals(before, Files.size(path), "counting writes nothing");
+            changes.passTo(editor);
             if (commits) {
                 editor.commit();
+                assertEquals(file.size() + added, Files.size(path));
                 edits.forEach((key, value) -> expected.compute(key, (same, old) -> value.orElse(null)));
             }
         }
