@@ -185,7 +185,7 @@ final class DataDirectorySwap {
                         || !stateMachine.request().until().isLatest(),
                 plan.selection().ownLimit(plan.data()),
                 plan.kept()
-                        .newest()
+                        .followed()
                         .filter(_ -> plan.kept().untilStop())
                         .map(it -> new RestoreRecord.NewestState(
                                 plan.selection()
@@ -193,7 +193,8 @@ final class DataDirectorySwap {
                                         .inCluster(it)
                                         .cluster()
                                         .orElseThrow(),
-                                it.version().revision())),
+                                it.version().revision(),
+                                plan.kept().replaced().isPresent())),
                 Optional.empty(),
                 new RestoreRecord.Claiming());
         discardPrepared();

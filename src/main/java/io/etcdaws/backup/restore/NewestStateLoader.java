@@ -1,5 +1,8 @@
 package io.etcdaws.backup.restore;
 
+import java.util.OptionalLong;
+import io.etcdaws.model.etcd.DatabaseStatus;
+import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.backup.restore.DataDirectoryPreparer.Database;
 import io.etcdaws.backup.restore.NewestStateTransfer.State;
 import io.etcdaws.backup.restore.replay.AuthenticationEnabler;
@@ -63,7 +66,11 @@ final class NewestStateLoader {
             found = transferFrom(origin, endIn(origin.choice().inventory()).orElseThrow(), goesOnHere);
         }
         LeasesAndUsers kept = found.isPresent() ? found.get() : transfer.apply(data, data, false);
-        kept = kept.readAgainAtStop(kept.newest().filter(goesOnHere).isPresent());
+        boolean isContinued = isLatest || inGroup.filter(PointInTime::isLatest).isPresent();
+        if (NewestStateRules.keepsReplacedUsers(NewestStateTransfer.hasUsers(data.file()), isContinued, request)) {
+            kept = withReplacedUsers(kept, group);
+        }
+        kept = kept.readAgainAtStop(kept.followed().filter(goesOnHere).isPresent());
 
         RestoreSummary.Builder findings = database.findings();
         kept.lines(data.data(), isLatest).forEach(findings::say);
@@ -75,7 +82,8 @@ final class NewestStateLoader {
         losses.forEach(findings::add);
 
         boolean hasGroupsNewestUsers = isLatest
-                || (inGroup.filter(PointInTime::isLatest).isPresent() && unread.isEmpty() && !request.oldUsers());
+                || kept.replaced().isPresent()
+|| (isContinued && unread.isEmpty() && !request.oldUsers());
         Optional<NodeLogin> login = preparer.ports()
                 .peers()
                 .login()
@@ -157,6 +165,38 @@ final class NewestStateLoader {
             }
         }
         return kept;
+    }
+
+    /** Gives the data the users of the group's cluster, if that has any. */
+    private LeasesAndUsers withReplacedUsers(LeasesAndUsers kept, RestoreSourceLoader group) throws IOException {
+        Optional<String> failure = Optional.empty();
+        for (RestoreCandidate state :
+                NewestStateRules.statesWithReplacedUsers(group.choice().inventory())) {
+            try {
+                return withUsersOf(state, kept, group);
+            } catch (RestoreWorkspace.NoRoomToEdit e) {
+                throw e;
+            } catch (IOException | CommandFailedException e) {
+                failure = Optional.of("cannot read " + state + ": " + FileErrors.describe(e));
+            }
+        }
+        failure.map(NewestStateRules::unreadReplacedUsers).ifPresent(losses::add);
+        return kept;
+    }
+
+    private LeasesAndUsers withUsersOf(RestoreCandidate state, LeasesAndUsers kept, RestoreSourceLoader group)
+            throws IOException, CommandFailedException {
+        RestoreSource source = group.sourceOf(state);
+        OptionalLong version = source.description().map(Snapshot::usersVersion).orElseGet(() -> group.usersVersion(state));
+        if (version.stream().anyMatch(DatabaseStatus::neverHadUsers)) {
+            return kept;
+        }
+        try (RestoreWorkspace workspace = preparer.workspace().beside("replaced")) {
+            Database fetched = preparer.in(workspace).database(source, PointInTime.LATEST);
+            return transfer.applyUsers(data.file(), fetched.file())
+                    .map(users -> kept.withReplacedUsers(fetched.data(), users))
+                    .orElse(kept);
+        }
     }
 
     private Database requiringLogin(NodeLogin login) throws IOException {

@@ -1,12 +1,12 @@
 package io.etcdaws.backup.restore;
 
-import io.etcdaws.backup.undo.UndoScratchSpace;
 import io.etcdaws.backup.restore.rules.LeasesAndUsers;
 import io.etcdaws.backup.restore.rules.NewestStateRules;
 import io.etcdaws.backup.restore.rules.RestoreCandidate;
 import io.etcdaws.backup.restore.rules.RestoreRequest;
 import io.etcdaws.backup.restore.rules.UserDifference;
 import io.etcdaws.backup.rules.undo.EtcdKey;
+import io.etcdaws.backup.undo.UndoScratchSpace;
 import io.etcdaws.platform.datadir.DatabaseEditor;
 import io.etcdaws.platform.datadir.DatabaseFile;
 import java.io.IOException;
@@ -42,7 +42,7 @@ record NewestStateTransfer(RestoreRequest request, RestoreWorkspace workspace) {
                 UndoScratchSpace scratch = new UndoScratchSpace(workspace.file(""), workspace::requireRoomToEdit)) {
             DatabaseFile from = isOwn ? target : other;
             LeaseTransfer transfer =
-                    new LeaseTransfer(target, Optional.of(from).filter(any -> !request.revokesLeases()), isRepeated);
+                    new LeaseTransfer(target, Optional.of(from).filter(_ -> !request.revokesLeases()), isRepeated);
             LeasesAndUsers.Leases leases = transfer.compare(scratch);
             boolean hasLaterUsers = new NewestStateRules(data.data())
                     .hasLaterUsers(target.usersVersion(), newest.data(), from.usersVersion());
@@ -57,7 +57,37 @@ record NewestStateTransfer(RestoreRequest request, RestoreWorkspace workspace) {
                     copyUsers(other, target, editor);
                 }
             });
-            return new LeasesAndUsers(Optional.of(newest.data()).filter(any -> !isOwn), false, leases, users);
+            return new LeasesAndUsers(
+                    Optional.of(newest.data()).filter(_ -> !isOwn), Optional.empty(), false, leases, users);
+        }
+    }
+
+    /** Gives the data only the users of the cluster that it replaces. Returns empty, and changes nothing, if that cluster has none. */
+    Optional<LeasesAndUsers.Users> applyUsers(Path data, Path replaced) throws IOException {
+        if (!hasUsers(replaced)) {
+            return Optional.empty();
+        }
+        try (DatabaseFile target = new DatabaseFile(data);
+                DatabaseFile other = new DatabaseFile(replaced)) {
+            LeasesAndUsers.Users users = compareUsers(target, other, LeasesAndUsers.Origin.REPLACED);
+            edit(target, other.size(), editor -> copyUsers(other, target, editor));
+            return Optional.of(users);
+        }
+    }
+
+    /** Gives data that has the users of a cluster those of a later state of that cluster. */
+    void updateUsers(Path data, Path later) throws IOException {
+        try (DatabaseFile target = new DatabaseFile(data);
+                DatabaseFile other = new DatabaseFile(later)) {
+            if (other.usersVersion() >= target.usersVersion()) {
+                edit(target, 0, editor -> copyUsers(other, target, editor));
+            }
+        }
+    }
+
+    static boolean hasUsers(Path database) throws IOException {
+        try (DatabaseFile file = new DatabaseFile(database)) {
+            return !entriesOf(file, USERS).isEmpty();
         }
     }
 

@@ -79,12 +79,23 @@ record RestoreRecordFile(Path directory) {
                                 field.apply("old-users").isPresent())),
                 field.apply("goes-back").equals(Optional.of("true")),
                 field.apply("own-limit").flatMap(ReplaceableRevisionLimit::parse),
-                field.apply("newest-cluster")
-                        .flatMap(cluster -> field.apply("newest-revision")
-                                .map(revision -> new RestoreRecord.NewestState(
-                                        ClusterId.parseHex(cluster), Long.parseLong(revision)))),
+                newestState(field, false).or(() -> newestState(field, true)),
                 field.apply("kept"),
                 stage);
+    }
+
+    private static Optional<RestoreRecord.NewestState> newestState(
+            Function<String, Optional<String>> field, boolean givesOnlyUsers) {
+        String prefix = prefixOfState(givesOnlyUsers);
+        return field.apply(prefix + "cluster")
+                .flatMap(cluster -> field.apply(prefix + "revision")
+                        .map(revision -> new RestoreRecord.NewestState(
+                                ClusterId.parseHex(cluster), Long.parseLong(revision), givesOnlyUsers)));
+    }
+
+    /** The names differ, because an earlier version would take the leases from any state that it finds. */
+    private static String prefixOfState(boolean givesOnlyUsers) {
+        return givesOnlyUsers ? "users-" : "newest-";
     }
 
     void write(RestoreRecord record) throws IOException {
@@ -105,8 +116,8 @@ record RestoreRecordFile(Path directory) {
         fields.put("goes-back", record.goesBack());
         record.ownLimit().ifPresent(it -> fields.put("own-limit", it));
         record.newest().ifPresent(it -> {
-            fields.put("newest-cluster", it.cluster());
-            fields.put("newest-revision", it.revision());
+            fields.put(prefixOfState(it.givesOnlyUsers()) + "cluster", it.cluster());
+            fields.put(prefixOfState(it.givesOnlyUsers()) + "revision", it.revision());
         });
         record.kept().ifPresent(it -> fields.put("kept", it));
         switch (record.stage()) {

@@ -315,7 +315,7 @@ final class RestoreSourceLoader {
     }
 
     /** Returns the {@linkplain NodeDataFinder#usersVersion version of the users} in the data, or empty if it cannot be read. The plan then has a warning. */
-    private OptionalLong usersVersion(RestoreCandidate data) {
+    OptionalLong usersVersion(RestoreCandidate data) {
         try {
             RestoreSource source = sourceOf(data);
             OptionalLong described =

@@ -61,11 +61,16 @@ record StoppedStateTransfer(DataDirectoryPreparer preparer, DataDirectorySwap da
             if (last.data().version().revision() < planned.revision()) {
                 return false;
             }
+            NewestStateTransfer transfer = new NewestStateTransfer(request, workspace);
+            if (planned.givesOnlyUsers()) {
+                transfer.updateUsers(data.preparedDatabase(), last.file());
+                return true;
+            }
             State prepared = new State(last.data().at(planned.revision()), data.preparedDatabase(), false);
             preparer.ports()
                     .operator()
                     .progress("Keeping the leases and users")
-                    .during(() -> new NewestStateTransfer(request, workspace).apply(prepared, last, false));
+                    .during(() -> transfer.apply(prepared, last, false));
             return true;
         }
     }

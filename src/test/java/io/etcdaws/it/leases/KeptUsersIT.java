@@ -19,6 +19,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.util.Arrays;
+import java.util.List;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
@@ -133,10 +135,14 @@ class KeptUsersIT extends RecordingTest {
 
     /** Returns a snapshot of another cluster, which has a lease and a user, but no authentication. */
     private Path foreignFile(Etcd version) {
+        return foreignFile(version, List.of("theirs"));
+    }
+
+    private Path foreignFile(Etcd version, List<String> users) {
         LabNode foreign = groupOf(1, version).serving().node(0);
         KeyClient etcd = new KeyClient(foreign);
         etcd.call("kv/put", KeyClient.put("secret", "foreign", etcd.grant(3600)));
-        etcdctl(foreign, "user add theirs --no-password");
+        users.forEach(user -> etcdctl(foreign, "user add " + user + " --no-password"));
         Path file = directory.resolve("foreign.db");
         foreign.etcdctl("snapshot", "save", file.toString()).succeeded();
         foreign.terminate();
@@ -151,6 +157,7 @@ class KeptUsersIT extends RecordingTest {
         Path file = foreignFile(version);
         LabNode node = groupOf(1, version, "--bcrypt-cost=4").serving().node(0).knowingItsData();
         Stream.of("one", "two").forEach(value -> new KeyClient(node).write("own", value));
+        etcdctl(node, "user add ours --no-password");
         requireLogin(node);
 
         restoreWithoutStart(node, file);
@@ -187,6 +194,64 @@ class KeptUsersIT extends RecordingTest {
                 Processes.shell(asRoot + "role/get --data '{\"role\":\"client\"}'")
                         .succeeded(),
                 "WRITE");
+    }
+
+    @Test
+    void aForeignFileWithoutUsersLeavesThoseWithWhichTheClusterStops() throws IOException {
+        Path file = foreignFile(Etcd.CURRENT, List.of());
+        LabNode node =
+                groupOf(1, Etcd.CURRENT, "--bcrypt-cost=4").serving().node(0).knowingItsData();
+        assertFalse(restore(node, file + " --replace").succeeded().contains("The data has no users"));
+        KeyClient etcd = new KeyClient(node);
+        etcd.call("kv/put", KeyClient.put("replaced", "with a lease", etcd.grant(3600)));
+        addReaders(node);
+        etcdctl(node, "role grant-permission reader write written");
+        requireLogin(node);
+        node.machine().boot();
+
+        Path answer = directory.resolve("answer");
+        Processes.Running restore = node.startAnswering(answer, "snapshot", "restore", file.toString(), "--replace");
+        programs.add(restore);
+        Awaitility.await("the plan")
+                .failFast(() -> !restore.process().isAlive())
+                .until(() -> Files.readString(restore.stdout()).contains("Data to restore"));
+        etcdctl(node, "user delete former" + ROOT);
+        Files.writeString(answer, "yes\n");
+
+        assertSays(
+                restore.await(LabNode.LIMIT).succeeded(),
+                "Users that stay: former, remaining, root",
+                "add --old-users");
+        etcdctl(node, "put written now --user remaining:two");
+        assertEquals("foreign\n", etcdctl(node, "get secret --print-value-only --user remaining:two"));
+        assertEquals("", etcdctl(node, "get replaced" + ROOT));
+        assertRefuses(node, "authentication failed", "--user", "former:one");
+
+        node.run("snapshot", "restore", file.toString(), "--replace", "--yes", "--old-users")
+                .succeeded();
+        assertEquals("root\n", etcdctl(node, "user list" + ROOT));
+    }
+
+    @Test
+    void withoutAnyMemberAForeignFileGetsTheUsersOfTheBackupOrIsRefused() throws IOException {
+        Path file = foreignFile(Etcd.CURRENT, List.of());
+        LabGroup group = groupOf(1, Etcd.CURRENT, "--bcrypt-cost=4").serving();
+        addReaders(backedUp(group.node(0)));
+        Recorded cluster = recorded(group);
+        kill(cluster.program());
+        Path stored = directory.resolve("store/" + group.name() + "/"
+                + store(group).catalog().readable().getFirst().id() + ".db.gz");
+        byte[] whole = Files.readAllBytes(stored);
+        LabNode next = backedUp(loseAll(group));
+
+        Files.write(stored, Arrays.copyOf(whole, whole.length / 2));
+        assertEnds(7, "the users of this group's cluster may be lost", restore(next, file + " --yes"));
+
+        Files.write(stored, whole);
+        next.machine().boot();
+        next.machine().supervise();
+        next.run("snapshot", "restore", file.toString(), "--yes").succeeded();
+        assertEquals("former\nremaining\n", etcdctl(next, "user list"));
     }
 
     /** Checks the database before any etcd starts with it. */

@@ -96,6 +96,37 @@ public record NewestStateRules(RestoreCandidate data) {
                 .toList();
     }
 
+    /**
+     * Returns whether data without users gets those of the cluster that it replaces. If that cluster continues the data, its users count anyway.
+     *
+     * @param isContinued whether the group's newest data is the end of the data's history
+     */
+    public static boolean keepsReplacedUsers(boolean dataHasUsers, boolean isContinued, RestoreRequest request) {
+        return !dataHasUsers && !isContinued && !request.oldUsers();
+    }
+
+    /**
+     * Returns the states that have the users of the group's own cluster, in the order in which to try them. They are equally new. Recorded changes
+     * have no users, and the backup of an earlier group says nothing about this one.
+     */
+    public static List<RestoreCandidate> statesWithReplacedUsers(RestoreInventory inventory) {
+        RestoreSelection end = RestoreSelection.of(RestoreIntent.plainLatest(), inventory.withoutFetches());
+        Optional<RestoreCandidate> serving = servingMember(end);
+        if (serving.isPresent()) {
+            return trusted(end).stream()
+                    .filter(it -> it.kind() == Kind.RUNNING_MEMBER && it.isOfSameCluster(serving.get()))
+                    .toList();
+        }
+        return newest(end).filter(it -> it.isOnNode() || inventory.inCluster(it).isKnownTo(inventory.tag())).stream()
+                .toList();
+    }
+
+    /** Returns the loss of the group's own users, which could not be read. */
+    public static DataLoss unreadReplacedUsers(String why) {
+        return DataLoss.unread(
+                DataLoss.Need.CONFIRMATION, "the users of this group's cluster may be lost, because etcd-aws " + why);
+    }
+
     /** Returns whether a state can have other leases or users than the data. They can change without a new revision. */
     public boolean mayBeLater(RestoreCandidate state, RestoreInventory inventory) {
         if (isOfSameCluster(state, inventory) && !state.isOfSameCluster(data)) {
@@ -133,7 +164,7 @@ public record NewestStateRules(RestoreCandidate data) {
     /** Returns the loss of a restore on a node that cannot see what a serving cluster does until it stops. */
     public static Optional<DataLoss> lateChanges(LeasesAndUsers kept, RestoreInventory inventory) {
         Observation seen = inventory.group().orElseThrow();
-        return kept.newest()
+        return kept.followed()
                 .filter(_ -> !kept.untilStop() && kept.exist() && kept.takesAny())
                 .filter(it -> seen.clusters()
                         .serving()

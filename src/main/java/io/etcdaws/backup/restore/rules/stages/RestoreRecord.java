@@ -27,8 +27,8 @@ public record RestoreRecord(
         Optional<String> kept,
         Stage stage) {
 
-    /** Names a cluster, and a revision of it. */
-    public record NewestState(ClusterId cluster, long revision) {}
+    /** Names a cluster, and a revision of it. With {@code givesOnlyUsers}, the prepared data has the leases of another cluster. */
+    public record NewestState(ClusterId cluster, long revision, boolean givesOnlyUsers) {}
 
     /** Names the step that the restore is taking. */
     public sealed interface Stage {}
