@@ -360,6 +360,11 @@ final class RestoreSourceLoader {
     /** A snapshot that is later than the moment is advised by its name, because the recorded changes may not reach its revision. */
     private Problem problemOf(IOException failure, RestoreSource source) {
         Problem problem = FileErrors.problem(failure);
+        if (failure instanceof DamagedSnapshotException
+                && source.candidate().version().cluster().isEmpty()
+                && source.candidate().kind() == RestoreCandidate.Kind.GIVEN) {
+            return problem.then(Fix.of("copy or save that snapshot again, or name another one"));
+        }
         if (!(failure instanceof DataDirectoryPreparer.TooLate)
                 || source.description().isEmpty()) {
             return problem;

@@ -47,7 +47,7 @@ import java.util.Optional;
 
 /** Resolves a request into a {@link RestoreIntent}, and into the places in which a {@link RestoreSourceLoader} looks for its data. */
 final class RestoreSourceResolver {
-    private static final String DATA = ".db.gz";
+    static final String DATA = ".db.gz";
 
     private final RestorePorts ports;
     private final RestoreWorkspace workspace;
@@ -178,7 +178,7 @@ final class RestoreSourceResolver {
         if (file.isPresent()) {
             return withoutGroup(file.get(), isAutomatic);
         }
-        GroupBackupLocation group = ports.stores().groupAt(url);
+        GroupBackupLocation group = groupAt(url);
         BackupReader backup = new BackupReader(group.snapshots(), ports.operator()::progress);
         backup.absentChanges().ifPresent(ports.operator()::warn);
         PointInTime until = backup.catalog().readable().isEmpty()
@@ -192,6 +192,16 @@ final class RestoreSourceResolver {
                         Optional.of(group.name()),
                         Optional.empty(),
                         this::hasStoreFault));
+    }
+
+    private GroupBackupLocation groupAt(BackupUrl url) throws IOException, CommandFailedException {
+        try {
+            return ports.stores().groupAt(url);
+        } catch (CommandFailedException e) {
+            throw OtherToolsBackup.whatToNameAt(url.url(), invocation.request())
+                    .map(problem -> new CommandFailedException(ExitCode.CONFIGURATION, problem))
+                    .orElse(e);
+        }
     }
 
     /**
@@ -346,16 +356,16 @@ final class RestoreSourceResolver {
     RestoreSource file(DataName.MayBeFile name) throws CommandFailedException, IOException {
         Path file = Path.of(name.fileName()).toAbsolutePath();
         requireReadable(file, name);
-        return RestoreSource.file(
+        OtherToolsBackup.warnOfDeltas(file).ifPresent(ports.operator()::warn);
+        RestoreSource data = RestoreSource.file(
                 name.fileName(), Files.getLastModifiedTime(file).toInstant(), () -> Files.newInputStream(file));
+        return OtherToolsBackup.logBeside(file).map(data::withLog).orElse(data);
     }
 
-    private void requireReadable(Path file, DataName.MayBeFile name) throws CommandFailedException {
+    private void requireReadable(Path file, DataName.MayBeFile name) throws CommandFailedException, IOException {
         if (Files.isDirectory(file)) {
             throw new CommandFailedException(
-                    ExitCode.CONFIGURATION,
-                    file + " is a directory. Name a snapshot in it, or the file member/snap/db of a data directory."
-                            + " For the snapshot.location of another group, name " + file.toUri());
+                    ExitCode.CONFIGURATION, OtherToolsBackup.whatToNameIn(file.normalize(), invocation.request()));
         }
         if (Files.notExists(file)) {
             throw new CommandFailedException(

@@ -54,7 +54,8 @@ public record BackupUrl(URI url, Function<URI, SnapshotStore> stores) {
                 ExitCode.CONFIGURATION,
                 groups.isEmpty()
                         ? "there is no snapshot at " + url
-                                + ". Name the group's snapshot.location followed by /GROUP, or only the location to list its groups"
+                                + ". To restore another tool's backup, name the file with the snapshot."
+                                + " Otherwise name the group's snapshot.location followed by /GROUP, or only the location to list its groups"
                         : url + " has snapshots of several groups. Name one of them: "
                                 + groups.stream()
                                         .map(GroupBackupLocation::toString)

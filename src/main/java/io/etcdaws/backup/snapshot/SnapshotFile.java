@@ -3,6 +3,7 @@ package io.etcdaws.backup.snapshot;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.model.ObservationText;
 import io.etcdaws.platform.datadir.DamagedSnapshotException;
+import io.etcdaws.platform.datadir.DatabaseFile;
 import io.etcdaws.platform.files.BackgroundOutputStream;
 import io.etcdaws.platform.files.BboltMetaReader;
 import io.etcdaws.platform.files.FileErrors;
@@ -67,6 +68,7 @@ public record SnapshotFile(Path path, boolean hasChecksum, long size) {
             SnapshotFile file = new SnapshotFile(
                     target, hasChecksum, hasChecksum ? size - ChecksumVerifyingStream.HASH_BYTES : size);
             file.requireWhole(name);
+            file.requireKeySpace(name);
             return file;
         } catch (EOFException | ZipException e) {
             Files.deleteIfExists(target);
@@ -81,6 +83,16 @@ public record SnapshotFile(Path path, boolean hasChecksum, long size) {
     public static SnapshotFile copyVerified(String name, InputStream source, Path target, long limit)
             throws IOException {
         return unpack(name, source, target, limit, UnaryOperator.identity());
+    }
+
+    /** Returns whether a file can be restored as it is, as far as its beginning tells. */
+    public static boolean isSnapshot(Path file) throws IOException {
+        try (InputStream content = Files.newInputStream(file)) {
+            SnapshotDecompressor.remove(file.toString(), content);
+            return BboltMetaReader.newerMeta(file).isEmpty() || !lacksKeySpace(file);
+        } catch (Refused | EOFException | ZipException e) {
+            return false;
+        }
     }
 
     /** Appends the checksum that {@code etcdutl snapshot restore} requires, unless the database has it. */
@@ -123,6 +135,23 @@ public record SnapshotFile(Path path, boolean hasChecksum, long size) {
             }
         }
         return size;
+    }
+
+    /** etcd's tool would crash on such a file, or make an empty cluster of it. */
+    private void requireKeySpace(String name) throws IOException {
+        if (lacksKeySpace(path)) {
+            throw new Refused(name + " has no data of etcd's v3 API. It is the database of another program, or from"
+                    + " etcdctl backup without --with-v3. Name a file from etcdctl snapshot save, such as the"
+                    + " snapshot.db in a backup of Kubespray");
+        }
+    }
+
+    private static boolean lacksKeySpace(Path database) throws IOException {
+        try (DatabaseFile file = new DatabaseFile(database)) {
+            return !file.hasKeySpace();
+        } catch (DamagedSnapshotException e) {
+            return false; // The check of the whole database reports it.
+        }
     }
 
     /** Without a checksum, only the database itself tells that it was cut between two pages. */

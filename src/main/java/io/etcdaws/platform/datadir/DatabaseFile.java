@@ -14,6 +14,8 @@ import io.etcdaws.platform.protobuf.EtcdFieldNumbers;
 import io.etcdaws.platform.protobuf.ProtobufReader;
 import java.io.Closeable;
 import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
@@ -28,7 +30,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAccumulator;
 import java.util.function.Function;
 
-/** Reads etcd's database, a bbolt file, without etcd. It reads only the pages that it needs. */
+/** Reads etcd's database, a bbolt file, without etcd. It reads only the pages that it needs. Its keys and values are valid until it is closed. */
 public final class DatabaseFile implements Closeable {
     public static final String IN_DATA_DIRECTORY = "member/snap/db";
 
@@ -75,6 +77,11 @@ public final class DatabaseFile implements Closeable {
     private final BboltMetaReader.Meta meta;
     private Map<String, ByteBuffer> buckets = Map.of();
     private long bytesRead;
+
+    /** A deleted file takes its space on the disk as long as it is mapped, so the mapping must not wait for the garbage collector. */
+    private Optional<Arena> mappings = Optional.empty();
+
+    private Optional<MemorySegment> mapped = Optional.empty();
 
     public DatabaseFile(Path file) throws IOException {
         this.file = file;
@@ -141,6 +148,11 @@ public final class DatabaseFile implements Closeable {
             return true;
         });
         return keys.get() != 0;
+    }
+
+    /** Whether etcd has ever served keys from it. Even an empty database of etcd has their bucket. */
+    public boolean hasKeySpace() throws IOException {
+        return buckets().containsKey(KEYS);
     }
 
     public boolean requiresLogin() throws IOException {
@@ -229,7 +241,7 @@ public final class DatabaseFile implements Closeable {
     /** Visits only the last entry of a bucket. */
     void visitLast(String bucket, Visitor visitor) throws IOException {
         visitBackwards(bucket, (key, value) -> {
- visitor.visit(key, value);
+            visitor.visit(key, value);
             return false;
         });
     }
@@ -402,11 +414,19 @@ public final class DatabaseFile implements Closeable {
             return page;
         }
         if (bytes > LARGEST_COPIED_BYTES) {
-            return channel.map(FileChannel.MapMode.READ_ONLY, start, bytes);
+            return mappedUpTo(start + bytes).asSlice(start, bytes).asByteBuffer();
         }
         ByteBuffer whole = ByteBuffer.allocate((int) bytes);
         channel.read(whole, start);
         return whole;
+    }
+
+    private MemorySegment mappedUpTo(long end) throws IOException {
+        if (mapped.isEmpty() || mapped.get().byteSize() < end) {
+            mappings = mappings.or(() -> Optional.of(Arena.ofShared()));
+            mapped = Optional.of(channel.map(FileChannel.MapMode.READ_ONLY, 0, channel.size(), mappings.orElseThrow()));
+        }
+        return mapped.orElseThrow();
     }
 
     private static DamagedSnapshotException damaged(Path file) {
@@ -415,6 +435,8 @@ public final class DatabaseFile implements Closeable {
 
     @Override
     public void close() throws IOException {
+        mappings.ifPresent(Arena::close);
+        mappings = Optional.empty();
         channel.close();
     }
 }

@@ -117,6 +117,9 @@ class SnapshotFileTest {
             0   | (\265/\375                | zstd --decompress
             0   | age-encryption.org/v1     | age --decrypt
             0   | Salted__                  | OpenSSL
+            0   | \205\1\216\3x             | gpg --output
+            0   | 7z\274\257'\34x           | 7z x
+            0   | SQLite format 3           | database of SQLite
             0   | [{"etcdEvent":            | delta snapshot of Gardener
             0   | {"format": 1}             | its .db.gz
             257 | ustar                     | tar -xf
