@@ -1,8 +1,5 @@
 package io.etcdaws.backup.restore;
 
-import java.util.OptionalLong;
-import io.etcdaws.model.etcd.DatabaseStatus;
-import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.backup.restore.DataDirectoryPreparer.Database;
 import io.etcdaws.backup.restore.NewestStateTransfer.State;
 import io.etcdaws.backup.restore.replay.AuthenticationEnabler;
@@ -18,7 +15,9 @@ import io.etcdaws.backup.restore.rules.RestoreIntent;
 import io.etcdaws.backup.restore.rules.RestoreInventory;
 import io.etcdaws.backup.restore.rules.RestoreRequest;
 import io.etcdaws.backup.snapshot.RestoreDrill;
+import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.model.advice.Problem;
+import io.etcdaws.model.etcd.DatabaseStatus;
 import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.datadir.DamagedSnapshotException;
 import io.etcdaws.platform.datadir.DatabaseFile;
@@ -28,6 +27,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Predicate;
 
 /** Fetches the newest state of the cluster for a plan, and gives its leases and users to the data. {@link NewestStateRules} decides. */
@@ -57,12 +57,15 @@ final class NewestStateLoader {
     /** Looks in the group, or else in the backup that the data is from. Both may be the same. */
     Result apply(RestoreSourceLoader group, RestoreSourceLoader origin) throws IOException, CommandFailedException {
         RestoreInventory inventory = group.choice().inventory();
-        boolean isLatest = group.choice().intent() instanceof RestoreIntent.Latest;
+        boolean isLatest = switch (group.choice().intent()) {
+            case RestoreIntent.Latest _ -> true;
+            case RestoreIntent.AtMoment _, RestoreIntent.Named _ -> false;
+        };
         Optional<PointInTime> inGroup = isLatest ? Optional.empty() : endIn(inventory);
         Predicate<RestoreCandidate> goesOnHere = it -> NewestStateRules.goesOnHere(it, inventory, request);
         Optional<LeasesAndUsers> found =
                 inGroup.isPresent() ? transferFrom(group, inGroup.get(), goesOnHere) : Optional.empty();
-        if (inGroup.isEmpty() && origin.choice().intent() instanceof RestoreIntent.AtMoment) {
+        if (inGroup.isEmpty() && mayHaveLaterState(origin)) {
             found = transferFrom(origin, endIn(origin.choice().inventory()).orElseThrow(), goesOnHere);
         }
         LeasesAndUsers kept = found.isPresent() ? found.get() : transfer.apply(data, data, false);
@@ -81,9 +84,8 @@ final class NewestStateLoader {
         RestoreSourceLoader.requireConsent(losses, data.data(), group.choice());
         losses.forEach(findings::add);
 
-        boolean hasGroupsNewestUsers = isLatest
-                || kept.replaced().isPresent()
-|| (isContinued && unread.isEmpty() && !request.oldUsers());
+        boolean hasGroupsNewestUsers =
+                isLatest || kept.replaced().isPresent() || (isContinued && unread.isEmpty() && !request.oldUsers());
         Optional<NodeLogin> login = preparer.ports()
                 .peers()
                 .login()
@@ -91,6 +93,14 @@ final class NewestStateLoader {
         return kept.users().requiresLogin() || login.isEmpty()
                 ? new Result(database, kept)
                 : new Result(requiringLogin(login.get()), kept.requiringLogin());
+    }
+
+    /** Returns whether the place that the data is from can have a later state of its cluster. */
+    private static boolean mayHaveLaterState(RestoreSourceLoader origin) throws IOException {
+        return switch (origin.choice().intent()) {
+            case RestoreIntent.AtMoment _ -> true;
+            case RestoreIntent.Latest _, RestoreIntent.Named _ -> false;
+        };
     }
 
     private Optional<PointInTime> endIn(RestoreInventory inventory) throws IOException {
@@ -187,7 +197,8 @@ final class NewestStateLoader {
     private LeasesAndUsers withUsersOf(RestoreCandidate state, LeasesAndUsers kept, RestoreSourceLoader group)
             throws IOException, CommandFailedException {
         RestoreSource source = group.sourceOf(state);
-        OptionalLong version = source.description().map(Snapshot::usersVersion).orElseGet(() -> group.usersVersion(state));
+        OptionalLong version =
+                source.description().map(Snapshot::usersVersion).orElseGet(() -> group.usersVersion(state));
         if (version.stream().anyMatch(DatabaseStatus::neverHadUsers)) {
             return kept;
         }

@@ -172,16 +172,25 @@ final class RestoreSourceLoader {
             return;
         }
         backup.backup().files().group().remark().ifPresent(ports.operator()::warn);
-        if (!(intent instanceof RestoreIntent.Named)) {
-            add(backup.otherClusters(intent.until()));
-            readReached(backup);
+        switch (intent) {
+            case RestoreIntent.Named _ -> {}
+            case RestoreIntent.Latest _ -> {
+                readOtherClusters(backup);
+                recoverNewest(backup.backup());
+            }
+            case RestoreIntent.AtMoment moment -> {
+                readOtherClusters(backup);
+                // Only its description says when a snapshot was taken.
+                if (moment.until().time().isEmpty()) {
+                    recoverNewest(backup.backup());
+                }
+            }
         }
-        // Only its description says when a snapshot was taken.
-        if (intent instanceof RestoreIntent.Latest
-                || (intent instanceof RestoreIntent.AtMoment
-                        && intent.until().time().isEmpty())) {
-            recoverNewest(backup.backup());
-        }
+    }
+
+    private void readOtherClusters(BackupInventoryBuilder backup) throws IOException {
+        add(backup.otherClusters(intent.until()));
+        readReached(backup);
     }
 
     private void readReached(BackupInventoryBuilder backup) {
@@ -245,10 +254,18 @@ final class RestoreSourceLoader {
         return selection;
     }
 
+    /** Returns whether a node may have the requested data, too. */
+    private boolean mayDoWithoutChanges() {
+        return switch (intent) {
+            case RestoreIntent.Latest _ -> true;
+            case RestoreIntent.AtMoment _, RestoreIntent.Named _ -> false;
+        };
+    }
+
     private void readChanges(RestoreCandidate snapshot, RestoreCandidateRanking ranking) throws IOException {
         BackupInventoryBuilder backup = places.backup().orElseThrow();
         try {
-            if (intent instanceof RestoreIntent.Latest
+            if (mayDoWithoutChanges()
                     && !ranking.needsChanges(snapshot, backup.backup().lastChangesAfter(snapshot.version()))) {
                 return;
             }
@@ -259,7 +276,7 @@ final class RestoreSourceLoader {
             add(List.of(continued.finding()));
         } catch (LocalResourceException e) {
             failureOfChanges = Optional.of("cannot fetch the recorded changes (" + FileErrors.describe(e) + ")");
-            if (!(intent instanceof RestoreIntent.Latest)) {
+            if (!mayDoWithoutChanges()) {
                 throw e;
             }
             noteUnexamined("cannot fetch the recorded changes", e);

@@ -21,7 +21,10 @@ public record DataDifferenceNote(Path member) {
 
     /** Its content is only for people, so no damage clears the data. */
     public boolean exists() {
-        return check() instanceof SafetyCheckResult.Failed;
+        return switch (check()) {
+            case SafetyCheckResult.Failed<Path> _ -> true;
+            case SafetyCheckResult.Passed<Path> _, SafetyCheckResult.CouldNotRun<Path> _ -> false;
+        };
     }
 
     /** Fails with the path of the note if there is one. */
