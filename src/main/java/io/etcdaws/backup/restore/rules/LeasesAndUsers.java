@@ -143,7 +143,7 @@ public record LeasesAndUsers(
                         .map(UserDifference::name)
                         .toList(),
                 lines);
-        lines.add("To give up this cluster's users and roles, add " + RestoreCommandLine.OLD_USERS);
+        lines.add("To give up this cluster's users and roles, add " + RestoreOption.OLD_USERS);
     }
 
     private void addUsers(List<String> lines) {
