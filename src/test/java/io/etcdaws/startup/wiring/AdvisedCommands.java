@@ -134,6 +134,9 @@ final class AdvisedCommands {
         }
         if (type instanceof ParameterizedType generic) {
             List<?> elements = samples(generic.getActualTypeArguments()[0], name);
+            if (generic.getRawType() == Set.class) {
+                return subsetsOf(elements);
+            }
             return generic.getRawType() == Optional.class
                     ? Stream.concat(
                                     Stream.of(Optional.empty()),
@@ -154,6 +157,16 @@ final class AdvisedCommands {
             throw new IllegalStateException("add samples of " + known + " to AdvisedCommands");
         }
         return instancesOf(known);
+    }
+
+    private static List<Set<Object>> subsetsOf(List<?> elements) {
+        List<Set<Object>> subsets = new ArrayList<>(List.of(Set.of()));
+        for (Object element : elements) {
+            List.copyOf(subsets)
+                    .forEach(it -> subsets.add(Set.copyOf(
+                            Stream.concat(it.stream(), Stream.of(element)).toList())));
+        }
+        return subsets;
     }
 
     /** Leaves out what the constructor refuses, but not all of it. */
