@@ -34,6 +34,7 @@ public record PageView(
         @Nullable Long snapshotAt,
         @Nullable RecordingView recording,
         List<TimelineEvent> events) {
+    /** The page expects the constants of enums in capitals, which {@code Json} does not write. */
     private static final Gson GSON = new GsonBuilder().disableHtmlEscaping().create();
 
     public JsonObject toJson() {

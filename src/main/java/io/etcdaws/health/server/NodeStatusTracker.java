@@ -51,7 +51,7 @@ public final class NodeStatusTracker implements RoundListener {
     static final int MOST = 50;
 
     /** Holds a round of the history without its observation, which is large. */
-    private record Past(MonotonicTime startedAt, JsonObject json) {}
+    private record Past(long number, MonotonicTime startedAt, StatusJson.Outcome outcome) {}
 
     private final MonotonicClock clock;
     private final String version;
@@ -245,27 +245,22 @@ public final class NodeStatusTracker implements RoundListener {
 
     public synchronized String toJson() {
         Instant now = clock.wallClock();
-        JsonObject json = new JsonObject();
-        json.addProperty("now", now.toString());
-        json.addProperty("startedAt", clock.toWallClock(startedAt).toString());
-        json.addProperty("version", version);
-        json.addProperty("role", ObservationText.name(role));
-        problem.ifPresent(it -> json.addProperty("configurationProblem", it));
-        last.ifPresent(it -> json.add("round", lastRound(it)));
-        observed.flatMap(RoundResult::decision).ifPresent(it -> json.add("decision", DecisionJson.of(it)));
-        notice().ifPresent(it -> json.add("notice", Json.tree(it)));
-        json.add(
-                "conditions",
-                Json.tree(conditions.all().stream().map(this::condition).toList()));
-        observed.flatMap(RoundResult::observation)
-                .ifPresent(it -> json.add("observation", ObservationJson.of(it, clock.toWallClock(it.now()))));
-        backups.ifPresent(it -> json.add("backups", backups(it, now)));
-        recording.ifPresent(it -> json.add("recording", Json.tree(NodePageTexts.recording(it))));
-        json.add("history", Json.tree(history.stream().map(this::withStart).toList()));
-        json.add(
-                "changes",
-                Json.tree(changes.stream().map(MembershipAuditRecord::asJson).toList()));
-        return Json.text(json);
+        return Json.text(new StatusJson(
+                now,
+                clock.toWallClock(startedAt),
+                version,
+                ObservationText.name(role),
+                problem,
+                last.map(this::lastRound),
+                observed.flatMap(RoundResult::decision).map(DecisionJson::of),
+                notice(),
+                conditions.all().stream().map(this::condition).toList(),
+                observed.flatMap(RoundResult::observation)
+                        .map(it -> ObservationJson.of(it, clock.toWallClock(it.now()))),
+                backups.map(it -> backups(it, now)),
+                recording.map(NodePageTexts::recording),
+                history.stream().map(this::withStart).toList(),
+                changes.stream().map(MembershipAuditRecord::asJson).toList()));
     }
 
     private String subjectOf(Finding condition) {
@@ -274,53 +269,43 @@ public final class NodeStatusTracker implements RoundListener {
         return found.all().getFirst().subject().orElseThrow();
     }
 
-    private JsonObject condition(Finding condition) {
-        JsonObject json = new JsonObject();
-        json.add("kind", Json.tree(condition.kind()));
-        json.addProperty("subject", subjectOf(condition));
-        json.addProperty("message", condition.message());
-        json.addProperty("fix", condition.fix().toString());
-        json.add("advice", Json.tree(condition.fix().shown()));
-        return json;
+    private StatusJson.Condition condition(Finding condition) {
+        return new StatusJson.Condition(
+                condition.kind(),
+                subjectOf(condition),
+                condition.message(),
+                condition.fix().toString(),
+                condition.fix().shown());
     }
 
-    private static JsonObject backups(BackupStatus backups, Instant now) {
-        JsonObject json = new JsonObject();
-        backups.location().ifPresent(it -> json.addProperty("location", it));
-        backups.newest().ifPresent(it -> {
-            json.addProperty("newest", it.id().toString());
-            json.addProperty("takenAt", it.takenAt().toString());
-            json.addProperty("ageSeconds", Duration.between(it.takenAt(), now).toSeconds());
-        });
-        return json;
+    private static StatusJson.Backups backups(BackupStatus backups, Instant now) {
+        return new StatusJson.Backups(
+                backups.location(),
+                backups.newest().map(it -> it.id().toString()),
+                backups.newest().map(it -> it.takenAt()),
+                backups.newest().map(it -> Duration.between(it.takenAt(), now).toSeconds()));
     }
 
     private JsonObject lastRound(RoundResult round) {
-        JsonObject json = withStart(history.getFirst());
         MonotonicTime nextAt = round.endedAt().plus(round.timing().nextIn());
-        json.addProperty("nextAt", clock.toWallClock(nextAt).toString());
-        return json;
+        return Json.merged(withStart(history.getFirst()), Map.of("nextAt", clock.toWallClock(nextAt)));
     }
 
     private static Past summarize(RoundResult round) {
         Optional<DecisionReason> reason = round.decision().map(Decision::reason);
-        JsonObject json = new JsonObject();
-        json.addProperty("number", round.number());
-        json.addProperty("startedAt", ""); // withStart fills this property in.
-        json.addProperty("tookMillis", round.timing().took().toMillis());
-        json.addProperty("rule", reason.map(it -> it.rule().toString()).orElse(""));
-        json.addProperty("decision", round.decision().map(Decision::summary).orElse(""));
-        json.addProperty("why", reason.map(DecisionReason::why).orElse(""));
-        json.addProperty("result", round.result());
-        json.addProperty("failed", round.failed());
-        json.addProperty("converged", round.converged());
-        return new Past(round.timing().startedAt(), json);
+        StatusJson.Outcome outcome = new StatusJson.Outcome(
+                round.timing().took().toMillis(),
+                reason.map(it -> it.rule().toString()).orElse(""),
+                round.decision().map(Decision::summary).orElse(""),
+                reason.map(DecisionReason::why).orElse(""),
+                round.result(),
+                round.failed(),
+                round.converged());
+        return new Past(round.number(), round.timing().startedAt(), outcome);
     }
 
     /** Adds the start of a round, by the wall clock as it is set now. */
     private JsonObject withStart(Past past) {
-        JsonObject json = past.json().deepCopy();
-        json.addProperty("startedAt", clock.toWallClock(past.startedAt()).toString());
-        return json;
+        return Json.merged(new StatusJson.Start(past.number(), clock.toWallClock(past.startedAt())), past.outcome());
     }
 }
