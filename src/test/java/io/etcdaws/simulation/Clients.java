@@ -26,6 +26,9 @@ public final class Clients {
     /** In the order in which they were sent. */
     public final List<Write> writes = new ArrayList<>();
 
+    /** Whether the applications have stopped their regular writes. */
+    boolean stopped;
+
     private final Simulation world;
     private final RandomGenerator random;
 

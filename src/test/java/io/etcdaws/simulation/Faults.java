@@ -234,6 +234,10 @@ final class Faults {
                 world.time.after(millis / 4, () -> RestoreRun.latest(world, machine));
             }
             case TERMINATE_FOUNDERS -> aws.foundersToLose = step.amount();
+            case STOP_CLIENTS -> {
+                world.leader().ifPresent(leader -> world.etcd.lengthenLog(leader, step.amount() * 1000));
+                world.clients.stopped = true;
+            }
             case REMOVE_PEERS_FILE -> machine.peersFile = null;
             case REMOVE_TAG -> aws.removeTag();
             case REPLACE_BESIDE_REBOOT, WIPE_BESIDE_REBOOT, REBOOT_OTHERS, FAIL_LOCAL_READ ->

@@ -659,7 +659,7 @@ public final class Simulation implements EtcdModel.Watcher {
         List<SimulatedEtcd> serving = etcd.processes().stream()
                 .filter(process -> process.serves() && !strays.contains(process.disk.cluster))
                 .toList();
-        if (!serving.isEmpty()) {
+        if (!serving.isEmpty() && !clients.stopped) {
             clients.write(serving.get(random.nextInt(serving.size())));
         }
         time.after(WRITE_EVERY / 2 + random.nextLong(WRITE_EVERY), this::write);
