@@ -590,6 +590,7 @@ public final class Simulation implements EtcdModel.Watcher {
     void halt(SimulatedInstance machine) {
         killPrograms(machine);
         machine.lockedByRestore = null;
+        machine.reservedByRestore = null;
         Optional.ofNullable(machine.etcd).ifPresent(recent::interrupted);
         Optional.ofNullable(machine.etcd).ifPresent(etcd::kill);
         disturbed();

@@ -1,6 +1,7 @@
 package io.etcdaws.backup.restore;
 
 import io.etcdaws.backup.restore.ports.RestorePorts;
+import io.etcdaws.backup.restore.ports.RestoreRunningException;
 import io.etcdaws.backup.restore.rules.BootstrapRestoreRules;
 import io.etcdaws.backup.snapshot.BootstrapMarkerFile;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
@@ -16,6 +17,7 @@ import io.etcdaws.platform.datadir.EtcdSnapshotTool;
 import io.etcdaws.platform.files.FileErrors;
 import io.etcdaws.platform.os.Stopwatch;
 import io.etcdaws.platform.os.Threads;
+import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
@@ -45,6 +47,7 @@ public record BootstrapRestore(
         Stopwatch waited = Threads.stopwatch();
         String told = "";
         int failures = 0;
+        boolean waitsForOther = false;
         while (true) {
             Observation seen = ports.aws().observe();
             BootstrapRestoreRules.Step step = BootstrapRestoreRules.next(seen);
@@ -58,6 +61,17 @@ public record BootstrapRestore(
             if (step.action() == BootstrapRestoreRules.Action.RESTORE) {
                 try {
                     return Optional.of(restore(seen));
+                } catch (RestoreRunningException e) {
+                    // A failure would end the creation of a stack, although the other restore may succeed.
+                    if (isOver(waited)) {
+                        throw e;
+                    }
+                    if (!waitsForOther) {
+                        ports.operator()
+                                .say(describe(
+                                        new BootstrapRestoreRules.Step(BootstrapRestoreRules.Action.WAIT, e.reason())));
+                        waitsForOther = true;
+                    }
                 } catch (CommandFailedException | IOException e) {
                     if (++failures == ATTEMPTS || isOver(waited)) {
                         throw e;
@@ -101,7 +115,9 @@ public record BootstrapRestore(
         UsedOnce gate = new UsedOnce(
                 ports.stores().snapshotsForSaving(seen).orElseThrow(),
                 invocation.request().source().toString());
-        try (RestoreExecutor restore = new RestoreExecutor(ports, tool.find(), target, invocation, gate)) {
+        Closeable reservation = ports.machine().reserveFor("snapshot bootstrap");
+        try (reservation;
+                RestoreExecutor restore = new RestoreExecutor(ports, tool.find(), target, invocation, gate)) {
             return restore.apply(restore.plan());
         }
     }

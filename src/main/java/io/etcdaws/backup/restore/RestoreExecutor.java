@@ -238,11 +238,13 @@ public final class RestoreExecutor implements Closeable {
         return planner.choose(group.requireMayBegin()).recovery();
     }
 
-    /** Shows the plan, asks the operator, and returns the cluster that serves the restored data. */
+    /**
+     * Shows the plan, asks the operator, and returns the cluster that serves the restored data. The caller must have
+     * {@linkplain RestorePorts.Machine#reserveFor reserved} this node.
+     */
     public ClusterId apply(RestorePlan plan) throws CommandFailedException, IOException {
         plan.lines().forEach(ports.operator()::say);
-        Closeable announcement = ports.machine().announceRestore();
-        try (announcement) {
+        try {
             return switch (plan) {
                 case RestorePlan.Begin begin -> begin(begin);
                 case RestorePlan.Finish interrupted -> resume(interrupted);

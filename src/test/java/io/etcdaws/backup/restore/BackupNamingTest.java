@@ -83,6 +83,9 @@ class BackupNamingTest {
     private final class Node extends NodeWithKeys {
         private final boolean isNew;
 
+        /** Another restore ends after this many observations. */
+        private int looksUntilFree;
+
         Node(Path disk, boolean isNew) {
             super(disk, false, bucket.store());
             this.isNew = isNew;
@@ -109,6 +112,9 @@ class BackupNamingTest {
 
         @Override
         public Observation observe() {
+            if (--looksUntilFree == 0) {
+                reservedFor = Optional.empty();
+            }
             Observation seen = super.observe();
             return isNew && written.isEmpty()
                     ? Samples.observation(
@@ -172,6 +178,23 @@ class BackupNamingTest {
             assertEquals(List.of(), node.written, said);
             return e.exitCode();
         }
+    }
+
+    @Test
+    void theFirstRestoreOfAGroupWaitsWhileAnotherRestoreRunsOnItsNode() throws IOException, CommandFailedException {
+        Node node = new Node(directory, true);
+        node.reservedFor = Optional.of("snapshot bootstrap");
+        node.looksUntilFree = 4;
+
+        node.restore(SmallBucket.URL);
+
+        assertTrue(
+                node.said.contains(
+                        "This node waits, because another restore is running on this node: snapshot bootstrap"),
+                node.said);
+        assertEquals(
+                AgedBucket.keysAt(23).values(),
+                MemberFiles.in(node.directory).read().keys().values());
     }
 
     private void assertEnds(Way way, ExitCode code, String words) throws IOException {

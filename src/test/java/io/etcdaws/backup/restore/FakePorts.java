@@ -6,6 +6,7 @@ import static io.etcdaws.Samples.monotonic;
 import io.etcdaws.Samples;
 import io.etcdaws.backup.ports.GroupStores;
 import io.etcdaws.backup.restore.ports.RestorePorts;
+import io.etcdaws.backup.restore.ports.RestoreRunningException;
 import io.etcdaws.backup.restore.replay.ChangeReplayer;
 import io.etcdaws.backup.restore.rules.MachineBoot;
 import io.etcdaws.backup.rules.SnapshotConfirmation;
@@ -90,6 +91,8 @@ class FakePorts
 
     /** Happens while the restore waits for its lock. */
     Runnable beforeLock = () -> {};
+
+    Optional<String> reservedFor = Optional.empty();
 
     /** Happens when the restore releases its lock, and begins to wait for etcd. */
     Runnable beforeFinishing = () -> {};
@@ -247,8 +250,12 @@ class FakePorts
     }
 
     @Override
-    public Closeable announceRestore() {
-        return () -> {};
+    public Closeable reserveFor(String restore) throws RestoreRunningException {
+        if (reservedFor.isPresent()) {
+            throw new RestoreRunningException(reservedFor.get());
+        }
+        reservedFor = Optional.of(restore);
+        return () -> reservedFor = Optional.empty();
     }
 
     @Override

@@ -40,6 +40,9 @@ class HeldRecoveryIT extends RecoveringTest {
         node.with(AFTER, "1s").machine().periodic().kill();
         group.awaitProblem(node, "(a restore by hand)");
         group.assertNoRestoreFor(TIME_TO_BEGIN);
+        // The pause of a restore also ends by itself, after an hour.
+        node.run("resume").succeeded();
+        group.awaitProblem(node, "another restore is running on this node: snapshot restore latest");
         Files.writeString(keyboard, "n\n");
 
         assertEquals(7, restore.await(LabNode.LIMIT).exitCode());

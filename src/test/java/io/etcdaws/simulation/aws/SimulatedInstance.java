@@ -141,6 +141,9 @@ public final class SimulatedInstance {
     /** The restore that holds the lock. */
     public RestorePorts.@Nullable Machine lockedByRestore;
 
+    /** The restore beside which no other one begins on this machine. */
+    public RestorePorts.@Nullable Machine reservedByRestore;
+
     /** The data directory as real files, once a restore has run here. */
     public @Nullable Path files;
 

@@ -5,6 +5,7 @@ import io.etcdaws.backup.restore.BootstrapRestore;
 import io.etcdaws.backup.restore.RestoreExecutor;
 import io.etcdaws.backup.restore.RestorePlan;
 import io.etcdaws.backup.restore.RestoreRefusedException;
+import io.etcdaws.backup.restore.ports.RestoreRunningException;
 import io.etcdaws.backup.restore.rules.DataName;
 import io.etcdaws.backup.restore.rules.PointInTime;
 import io.etcdaws.backup.restore.rules.RestoreCandidate;
@@ -26,6 +27,7 @@ import io.etcdaws.simulation.etcd.Keys;
 import io.etcdaws.simulation.etcd.Question;
 import io.etcdaws.simulation.time.Fibers;
 import io.etcdaws.simulation.time.VirtualTime;
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -115,7 +117,7 @@ public final class RestoreRun extends SimulatedPorts {
         world.startCommand(process, () -> {
             takeStepsAtPauses();
             disk = new RestoreDisk(world, machine, () -> pass(0), this::places);
-            end(purpose.isFirst ? runFirst(disk) : run(disk));
+            end(purpose.isFirst ? runFirst(disk) : runAlone(disk));
             return this;
         });
     }
@@ -141,6 +143,15 @@ public final class RestoreRun extends SimulatedPorts {
                 world.time.after(RUN_AGAIN, () -> new RestoreRun(world, machine, next).start());
             }
             return "fails";
+        }
+    }
+
+    private String runAlone(RestoreDisk files) throws IOException {
+        try (Closeable _ = reserveFor("snapshot restore")) {
+            return run(files);
+        } catch (RestoreRunningException e) {
+            say(String.valueOf(e.getMessage()));
+            return "is refused";
         }
     }
 

@@ -5,6 +5,7 @@ import io.etcdaws.backup.changes.RecordedKeyHash;
 import io.etcdaws.backup.ports.GroupStores;
 import io.etcdaws.backup.restore.RestoreExecutor;
 import io.etcdaws.backup.restore.ports.RestorePorts;
+import io.etcdaws.backup.restore.ports.RestoreRunningException;
 import io.etcdaws.backup.restore.replay.ChangeReplayer;
 import io.etcdaws.backup.restore.rules.MachineBoot;
 import io.etcdaws.backup.restore.rules.PointInTime;
@@ -247,8 +248,18 @@ abstract class SimulatedPorts
     }
 
     @Override
-    public Closeable announceRestore() {
-        return () -> {};
+    public Closeable reserveFor(String restore) throws RestoreRunningException {
+        if (machine.reservedByRestore != null) {
+            throw new RestoreRunningException("");
+        }
+        machine.reservedByRestore = this;
+        return this::endReservation;
+    }
+
+    private void endReservation() {
+        if (machine.reservedByRestore == this) {
+            machine.reservedByRestore = null;
+        }
     }
 
     @Override
@@ -279,6 +290,7 @@ abstract class SimulatedPorts
 
     /** Frees what ends with the process. */
     final void release() {
+        endReservation();
         if (machine.lockedByRestore == this) {
             machine.lockedByRestore = null;
         }

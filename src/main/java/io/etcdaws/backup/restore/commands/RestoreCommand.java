@@ -4,8 +4,10 @@ import io.etcdaws.backup.ports.BackupAccess;
 import io.etcdaws.backup.restore.RestoreExecutor;
 import io.etcdaws.backup.restore.RestorePlan;
 import io.etcdaws.backup.restore.ports.RestorePorts;
+import io.etcdaws.backup.restore.ports.RestoreRunningException;
 import io.etcdaws.backup.restore.rules.RestoreOption;
 import io.etcdaws.membership.ClusterAccess;
+import io.etcdaws.membership.peersfile.ActivityLock;
 import io.etcdaws.model.check.Finding;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.platform.CommandFailedException;
@@ -91,10 +93,35 @@ public final class RestoreCommand implements MutatingCommand<RestoreCommand.Plan
 
     @Override
     public CommandReport run(CommandSession session) throws Exception {
-        if (!session.invocation().has(CommonOptions.DRY_RUN)) {
+        // A machine that cannot restore gets neither a lock nor a pause.
+        RestoreExecutor.Target.toReplace(session.settings());
+        if (session.invocation().has(CommonOptions.DRY_RUN)) {
+            warnOfRunningRestore(session);
+        } else {
+            reserveNode(session);
             RecoveryHold.take(session);
         }
         return MutatingCommand.super.run(session);
+    }
+
+    /** Comes before the plan, because a plan takes long, and a restore that finishes meanwhile would be replaced. */
+    private void reserveNode(CommandSession session) throws CommandFailedException, CredentialsException {
+        String restore = usage().name() + " " + session.invocation().argument().orElseThrow();
+        try {
+            session.atEnd(RestorePorts.of(session).machine().reserveFor(restore));
+        } catch (RestoreRunningException e) {
+            throw RestoreSourceOptions.reported(e, session.invocation());
+        }
+    }
+
+    /** A dry run reserves nothing, so that it never keeps a restore from beginning. */
+    private static void warnOfRunningRestore(CommandSession session) {
+        ActivityLock.ofRestore(session.settings().local().peersFile().path())
+                .holder()
+                .ifPresent(other -> session.terminal()
+                        .errors()
+                        .println("Without " + RestoreOption.DRY_RUN + ", this command would be refused, because "
+                                + RestoreRunningException.describe(other)));
     }
 
     @Override

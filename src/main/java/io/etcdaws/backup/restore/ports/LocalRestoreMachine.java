@@ -14,6 +14,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 
 /** Gives a restore the lock and the installed etcd of this machine. */
@@ -30,8 +31,13 @@ record LocalRestoreMachine(EtcdStartLock lock, ActivityLock activity, HttpEtcdCl
     }
 
     @Override
-    public Closeable announceRestore() {
-        return activity.take();
+    public Closeable reserveFor(String restore) throws RestoreRunningException {
+        String holder = restore + " (process " + ProcessHandle.current().pid() + ", since "
+                + Threads.wallClock().truncatedTo(ChronoUnit.SECONDS) + ")";
+        return switch (activity.takeAlone(holder)) {
+            case ActivityLock.Taken(Closeable held) -> held;
+            case ActivityLock.HeldBy(String other) -> throw new RestoreRunningException(other);
+        };
     }
 
     @Override

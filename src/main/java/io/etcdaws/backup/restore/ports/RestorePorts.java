@@ -84,8 +84,11 @@ public record RestorePorts(Aws aws, Peers peers, GroupStores stores, Machine mac
 
         void unlock();
 
-        /** Shows other processes that a restore runs, until the result is closed. */
-        Closeable announceRestore();
+        /**
+         * Reserves this node for one restore until the result is closed, or the process ends. Fails at once if another restore has reserved it.
+         * {@code restore} names this one in the refusals of others.
+         */
+        Closeable reserveFor(String restore) throws RestoreRunningException;
 
         /** Throws {@link RestoreDrill.Skipped} if too little memory is available to start a scratch etcd with a database of this size. */
         void requireMemory(long size) throws IOException, RestoreDrill.Skipped;

@@ -20,6 +20,7 @@ import io.etcdaws.model.tag.AutomaticRecoveryRecord;
 import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.cli.Progress;
+import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
@@ -65,10 +66,15 @@ final class AutomaticRestore implements RestoreExecutor.Gate {
     }
 
     void run() throws CommandFailedException, IOException {
-        try (RestoreExecutor restore = open(access.ports())) {
+        RestorePorts ports = access.ports();
+        try (RestoreExecutor restore = open(ports)) {
             RestorePlan plan = restore.plan();
-            begun = true;
-            restore.apply(plan);
+            // Only now, because an operator's restore has priority until the recovery begins.
+            Closeable reservation = ports.machine().reserveFor("the automatic recovery");
+            try (reservation) {
+                begun = true;
+                restore.apply(plan);
+            }
         }
     }
 
