@@ -3,7 +3,9 @@ package io.etcdaws.health;
 import io.etcdaws.backup.EarlierBackupSearch;
 import io.etcdaws.backup.commands.RecordingHealthReader;
 import io.etcdaws.backup.ports.BackupAccess;
+import io.etcdaws.backup.restore.rules.OutsideMembers;
 import io.etcdaws.backup.store.SnapshotStore;
+import io.etcdaws.health.rules.ClusterVerdict;
 import io.etcdaws.health.rules.HealthCheckInput;
 import io.etcdaws.health.rules.HealthChecks;
 import io.etcdaws.health.rules.PeriodicModeState;
@@ -180,6 +182,9 @@ public record HealthCollector(
                 periodic);
         HealthCheckInput input =
                 withRootRole(new HealthCheckInput(withQuotas(seen, metrics), settings.policy(), facts), patience);
+        if (ClusterVerdict.of(seen).mayBeOutside()) {
+            return findOutside(seen, facts.stored()).map(input::with).orElse(input);
+        }
         MemberHashComparer comparer = new MemberHashComparer(client, settings.etcd()::endpoint);
         return purpose == Purpose.DOCTOR
                 ? SameDataCheck.comparable(seen)
@@ -192,6 +197,17 @@ public record HealthCollector(
         return purpose == Purpose.DOCTOR || RootRoleCheck.matters(input)
                 ? new RootRoleReader(client, settings.etcd(), patience).addTo(input)
                 : input;
+    }
+
+    private Optional<OutsideMembers> findOutside(Observation seen, HealthChecks.Stored stored) {
+        AwsGroupSource aws = AwsGroupSource.create(system, settings.aws(), AwsCallListener.NONE);
+        try {
+            return stored.backups()
+                    .newest()
+                    .flatMap(newest -> new OutsideMemberReader(settings, stores, client, aws).read(seen, newest.id()));
+        } finally {
+            aws.close();
+        }
     }
 
     /** Includes the learners, and gives up on a member that does not answer at its peer port. */

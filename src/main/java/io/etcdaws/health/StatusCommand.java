@@ -102,9 +102,11 @@ public final class StatusCommand implements ReadOnlyCommand {
             ProxyRouting routing = haproxy.orElseThrow(() -> e).routing(List.of());
             return StatusReport.ofProxyAlone(routing).failing(e.exitCode(), e.problem());
         }
-        // No check can change a verdict that fails, so it does not wait for AWS or the store.
+        // A verdict that no check can change does not wait for AWS or the store.
         ClusterVerdict ofMembers = ClusterVerdict.of(seen);
-        boolean early = ofMembers.fails() && session.invocation().output() == OutputFormat.TEXT;
+        boolean early = ofMembers.fails()
+                && !ofMembers.mayBeOutside()
+                && session.invocation().output() == OutputFormat.TEXT;
         if (early) {
             // The cause must follow the verdict directly.
             progress.end();

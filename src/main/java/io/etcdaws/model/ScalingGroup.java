@@ -143,6 +143,12 @@ public record ScalingGroup(
                         .sum();
     }
 
+    /** The desired capacity after this many instances were attached. Their weights are unknown, so each counts as the heaviest. */
+    public int capacityWith(int attached) {
+        return desiredCapacity
+                + attached * weights.values().stream().max(Integer::compare).orElse(1);
+    }
+
     private int lightest() {
         return instances.stream()
                 .mapToInt(instance -> weights.getOrDefault(instance.id(), 1))

@@ -3,17 +3,14 @@ package io.etcdaws.backup.restore;
 import io.etcdaws.backup.restore.ports.RestorePorts;
 import io.etcdaws.backup.restore.rules.InventoryEntry;
 import io.etcdaws.backup.restore.rules.OutsideMemberRules;
+import io.etcdaws.backup.restore.rules.OutsideMembers;
 import io.etcdaws.backup.restore.rules.RestoreCandidate;
 import io.etcdaws.backup.restore.rules.RestoreInventory;
 import io.etcdaws.model.Observation;
-import io.etcdaws.model.PeerState;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.ProblemText;
 import io.etcdaws.model.advice.ProblemText.Rerun;
-import io.etcdaws.model.aws.Instance;
-import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.etcd.ClusterId;
-import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.datadir.DamagedSnapshotException;
@@ -22,9 +19,6 @@ import io.etcdaws.platform.files.FileErrors;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -43,7 +37,7 @@ record OutsideMemberSearch(RestorePorts ports, DataDirectorySwap data, RestoreIn
                 .toList()) {
             List<RestoreCandidate> listing = inventory.listing(cluster);
             List<OutsideMemberRules> lists = listsOf(cluster, listing, seen);
-            List<OutsideMemberRules> latest = IntStream.range(0, lists.size())
+            List<OutsideMemberRules> latest = IntStream.range(0, listing.size())
                     .filter(index -> !inventory.hasLaterMembersThan(listing.get(index)))
                     .mapToObj(lists::get)
                     .toList();
@@ -68,22 +62,9 @@ record OutsideMemberSearch(RestorePorts ports, DataDirectorySwap data, RestoreIn
         for (RestoreCandidate one : listing) {
             lists.add(membersIn(one));
         }
-        List<RestoreCandidate.KnownMember> all =
-                lists.stream().flatMap(List::stream).toList();
-        Map<HostAddress, PeerState> answers = ports.peers()
-                .probe(all.stream()
-                        .map(RestoreCandidate.KnownMember::address)
-                        .filter(it -> seen.group().findAt(it).isEmpty())
-                        .collect(Collectors.toSet()));
-        Set<InstanceId> ids = OutsideMemberRules.toLookUp(all, seen);
-        Map<InstanceId, Instance> instances =
-                ids.isEmpty() ? Map.of() : ports.aws().lookUp(ids, seen);
-        List<OutsideMemberRules> outside = lists.stream()
-                .map(list -> new OutsideMemberRules(cluster, list, answers, instances, seen))
-                .toList();
-        for (OutsideMemberRules list : outside) {
-            RestoreGroupMonitor.refuse(list.refusal());
-        }
+        List<OutsideMemberRules> outside =
+                new OutsideMemberProbe(ports.peers()::probe, ports.aws()::lookUp).examine(cluster, lists, seen);
+        RestoreGroupMonitor.refuse(OutsideMemberRules.possibleQuorumIn(outside).map(OutsideMembers::refusal));
         return outside;
     }
 

@@ -21,6 +21,8 @@ import java.util.Optional;
 public record ClusterVerdict(Level level, String state, String detail, Kind kind) {
     private static final ClusterVerdict NO_CLUSTER =
             new ClusterVerdict(Level.PROBLEM, "No cluster yet", "", Kind.NO_CLUSTER);
+    static final ClusterVerdict OUTSIDE =
+            new ClusterVerdict(Level.DOWN, "The members are outside the group", "", Kind.CLUSTER_OUTSIDE);
     private static final String ASK_ANOTHER = ". Ask another node";
     private static final List<String> NUMBERS = List.of("none", "one", "two", "three", "four");
     private static final String UNREAD = "etcd answers, but this node cannot read its state";
@@ -149,6 +151,11 @@ public record ClusterVerdict(Level level, String state, String detail, Kind kind
         return seen.peers().values().stream().anyMatch(PeerState::hangs)
                 ? unknown("an etcd hangs, so a cluster may exist")
                 : NO_CLUSTER;
+    }
+
+    /** Whether no member answers in the group, so that only the backup can lead to members elsewhere. They would change this verdict. */
+    public boolean mayBeOutside() {
+        return kind == Kind.CLUSTER_DOWN;
     }
 
     /** The final verdict. */

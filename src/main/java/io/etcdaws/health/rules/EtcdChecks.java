@@ -75,6 +75,8 @@ record EtcdChecks(HealthCheckInput input, Observation seen, Metrics metrics, Fin
             }
         } else if (kind == Kind.RESTORE_UNFINISHED) {
             found.add(kind, UnfinishedRestore.in(seen).orElseThrow().problem());
+        } else if (input.outside().isPresent()) {
+            found.add(Kind.CLUSTER_OUTSIDE, input.outside().get().problem());
         } else if (seen.clusters().kind() == FoundClusters.Kind.NOTHING) {
             noMemberAnswers(kind, nodes);
         } else if (kind == Kind.VOTERS_MISSING) {

@@ -91,7 +91,10 @@ public record FindingCollector(
                 Stream.concat(before.stream(), all.stream()).toList());
         Map<HealthCheckName, String> sound = new HashMap<>(passed);
         findings.forEach(it -> sound.remove(it.check()));
+        ClusterVerdict verdict = findings.stream().anyMatch(it -> it.kind() == Kind.CLUSTER_OUTSIDE)
+                ? ClusterVerdict.OUTSIDE
+                : ofMembers;
         return new Diagnosis(
-                ofMembers.after(findings.stream().anyMatch(Finding::fails), !findings.isEmpty()), findings, sound);
+                verdict.after(findings.stream().anyMatch(Finding::fails), !findings.isEmpty()), findings, sound);
     }
 }

@@ -1,5 +1,6 @@
 package io.etcdaws.health.rules;
 
+import io.etcdaws.backup.restore.rules.OutsideMembers;
 import io.etcdaws.backup.rules.DrillSchedule;
 import io.etcdaws.backup.rules.RecordingHealth;
 import io.etcdaws.membership.rules.ConditionDetector;
@@ -23,6 +24,7 @@ import java.util.stream.Stream;
  * @param comparison of the members' data; empty if none was made
  * @param rootCall the failure of a call that needs etcd's role root; empty if it has succeeded, or none was made
  * @param routing only {@code status} on a proxy reads it
+ * @param outside the members outside the group; only looked for if no member answers in the group
  * @param fromOutside whether this machine is neither a member nor a proxy, as with {@code status --group}
  */
 public record HealthCheckInput(
@@ -33,6 +35,7 @@ public record HealthCheckInput(
         Optional<DoctorFacts> doctor,
         Optional<RootRoleCheck.Failure> rootCall,
         Optional<ProxyRouting> routing,
+        Optional<OutsideMembers> outside,
         boolean fromOutside) {
 
     /** The facts that only {@code doctor} collects, because they take time. */
@@ -56,24 +59,40 @@ public record HealthCheckInput(
     public record Upgrade(EtcdVersion target, Set<String> options, boolean v2Keys, EtcdUpgradeChecks.Log log) {}
 
     public HealthCheckInput(Observation seen, DecisionPolicy policy, HealthChecks.Facts facts) {
-        this(seen, policy, facts, Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), false);
+        this(
+                seen,
+                policy,
+                facts,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                false);
     }
 
     public HealthCheckInput with(MemberDataComparison made) {
-        return new HealthCheckInput(seen, policy, facts, Optional.of(made), doctor, rootCall, routing, fromOutside);
+        return new HealthCheckInput(
+                seen, policy, facts, Optional.of(made), doctor, rootCall, routing, outside, fromOutside);
     }
 
     public HealthCheckInput with(DoctorFacts more) {
-        return new HealthCheckInput(seen, policy, facts, comparison, Optional.of(more), rootCall, routing, fromOutside);
+        return new HealthCheckInput(
+                seen, policy, facts, comparison, Optional.of(more), rootCall, routing, outside, fromOutside);
     }
 
     public HealthCheckInput with(RootRoleCheck.Failure failure) {
         return new HealthCheckInput(
-                seen, policy, facts, comparison, doctor, Optional.of(failure), routing, fromOutside);
+                seen, policy, facts, comparison, doctor, Optional.of(failure), routing, outside, fromOutside);
     }
 
     public HealthCheckInput with(Optional<ProxyRouting> ofProxy, boolean isOutside) {
-        return new HealthCheckInput(seen, policy, facts, comparison, doctor, rootCall, ofProxy, isOutside);
+        return new HealthCheckInput(seen, policy, facts, comparison, doctor, rootCall, ofProxy, outside, isOutside);
+    }
+
+    public HealthCheckInput with(OutsideMembers found) {
+        return new HealthCheckInput(
+                seen, policy, facts, comparison, doctor, rootCall, routing, Optional.of(found), fromOutside);
     }
 
     /** Returns the conditions that this process finds, and those that only periodic mode can find. */

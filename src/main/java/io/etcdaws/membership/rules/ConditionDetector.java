@@ -286,7 +286,7 @@ public final class ConditionDetector {
                             member + " serves, but its instance " + instance.get() + " is not in group " + group.name(),
                             Fix.of(
                                             "nothing, if it is in the warm pool. Otherwise attach it",
-                                            ExternalCommand.attachInstance(group.name(), instance.get()))
+                                            ExternalCommand.attachInstances(group.name(), List.of(instance.get())))
                                     .then(
                                             "if it should leave the cluster, remove it instead",
                                             ExternalCommand.removeMember(member.id())))

@@ -106,8 +106,12 @@ public final class ExternalCommand {
                 .and("--no-should-decrement-desired-capacity");
     }
 
-    public static ShellCommand attachInstance(String group, InstanceId instance) {
-        return ofGroup("attach-instances", group).and("--instance-ids", instance);
+    public static ShellCommand attachInstances(String group, List<InstanceId> instances) {
+        return ofGroup("attach-instances", group).and("--instance-ids").and(instances.toArray());
+    }
+
+    public static ShellCommand setMaximumSize(String group, int size) {
+        return ofGroup("update-auto-scaling-group", group).and("--max-size", size);
     }
 
     public static ShellCommand exitStandby(String group, InstanceId instance) {

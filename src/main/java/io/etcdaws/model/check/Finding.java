@@ -144,6 +144,7 @@ public record Finding(Kind kind, Optional<String> subject, Problem problem, Heal
         NO_CLUSTER(HealthCheckName.CLUSTER, Source.DIAGNOSIS, Rank.FAULT),
         CLUSTER_DOWN(HealthCheckName.CLUSTER, Source.DIAGNOSIS, Rank.FAULT),
         CLUSTER_LOST(HealthCheckName.CLUSTER, Source.DIAGNOSIS, Rank.FAULT),
+        CLUSTER_OUTSIDE(HealthCheckName.CLUSTER, Source.DIAGNOSIS, Rank.CAUSE),
         CLUSTER_UNSEEN(HealthCheckName.CLUSTER, Source.DIAGNOSIS, Rank.FAULT),
         CLUSTER_UNKNOWN(HealthCheckName.CLUSTER, Source.DIAGNOSIS, Rank.SYMPTOM),
         NO_WRITES(HealthCheckName.CLUSTER, Source.DIAGNOSIS, Rank.SYMPTOM),

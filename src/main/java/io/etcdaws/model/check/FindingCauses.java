@@ -48,7 +48,10 @@ public final class FindingCauses {
             new Row(Set.of(Kind.ETCD_FAILS), Set.of(Kind.ETCD_EXITS, Kind.CLUSTER_LOST)),
             new Row(Set.of(Kind.ETCD_FAILS, Kind.ETCD_EXITS), Set.of(Kind.CLUSTER_DOWN, Kind.NO_CLUSTER)),
             // Without a cluster that serves, a start of etcd may never succeed.
-            new Row(Set.of(Kind.RESTORE_UNFINISHED, Kind.NO_QUORUM, Kind.CLUSTER_LOST), NOT_RUNNING),
+            new Row(
+                    Set.of(Kind.RESTORE_UNFINISHED, Kind.NO_QUORUM, Kind.CLUSTER_LOST, Kind.CLUSTER_OUTSIDE),
+                    NOT_RUNNING),
+            new Row(Set.of(Kind.CLUSTER_OUTSIDE), Set.of(Kind.RECOVERY_WAITS)),
             new Row(Set.of(Kind.NO_CLUSTER, Kind.CLUSTER_UNSEEN), Set.of(Kind.ETCD_STOPPED, Kind.RULE_WAITS)),
             // No node joins while a member is down, or has yet to get its vote.
             new Row(OF_MEMBERS, Set.of(Kind.NOT_JOINED)),

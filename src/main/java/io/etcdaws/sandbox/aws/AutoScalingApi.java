@@ -62,6 +62,14 @@ record AutoScalingApi(EmulatedGroup emulatedGroup) {
                 emulatedGroup.setDesired(
                         -Math.floorDiv(-Integer.parseInt(query.required("DesiredCapacity")), emulatedGroup.weight()));
             }
+            case "UpdateAutoScalingGroup" -> {
+                checkGroup(query.required("AutoScalingGroupName"));
+                emulatedGroup.setMaxSize(Integer.parseInt(query.required("MaxSize")) / emulatedGroup.weight());
+            }
+            case "AttachInstances" -> {
+                checkGroup(query.required("AutoScalingGroupName"));
+                emulatedGroup.attach(query.texts("InstanceIds.member"));
+            }
             case "ExitStandby" -> {
                 checkGroup(query.required("AutoScalingGroupName"));
                 query.texts("InstanceIds.member").forEach(emulatedGroup::exitStandby);

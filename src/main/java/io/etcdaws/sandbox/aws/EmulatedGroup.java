@@ -60,6 +60,7 @@ public class EmulatedGroup {
 
     private boolean refreshing;
     private int desired;
+    private int maxSize = MAX_SIZE;
 
     /** A refresh replaces the instances up to this number. */
     private int lastToReplace;
@@ -102,11 +103,16 @@ public class EmulatedGroup {
     }
 
     public synchronized void setDesired(int capacity) {
-        if (capacity < 0 || capacity > MAX_SIZE) {
+        if (capacity < 0 || capacity > maxSize) {
             throw AwsErrorException.validation("New SetDesiredCapacity value " + capacity
-                    + " is not between min value 0 and max" + " value " + MAX_SIZE + ".");
+                    + " is not between min value 0 and max" + " value " + maxSize + ".");
         }
         desired = capacity;
+    }
+
+    public synchronized void setMaxSize(int size) {
+        maxSize = size;
+        desired = Math.min(desired, size);
     }
 
     synchronized int weight() {
@@ -138,6 +144,17 @@ public class EmulatedGroup {
         }
         setDesired(desired + 1);
         move(instance, booted(), instance.state());
+    }
+
+    /** Adds running instances through the launch hook, and raises the desired capacity. It adds none if the maximum size does not allow all. */
+    synchronized void attach(List<String> ids) {
+        List<EmulatedInstance> outside = matching(
+                it -> ids.contains(it.id()) && !it.inGroup() && it.state().equals(RUNNING));
+        if (outside.size() != ids.size()) {
+            throw AwsErrorException.validation("The instances " + ids + " are not all running outside the group.");
+        }
+        setDesired(desired + outside.size());
+        outside.forEach(instance -> move(instance, booted(), RUNNING));
     }
 
     /** Resumes these processes, or all if the list is empty. */

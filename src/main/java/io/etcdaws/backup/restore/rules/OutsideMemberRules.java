@@ -1,8 +1,6 @@
 package io.etcdaws.backup.restore.rules;
 
 import io.etcdaws.membership.rules.DnsMemberPresenceRules;
-import io.etcdaws.membership.rules.decision.Decision.Refuse;
-import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.aws.Instance;
@@ -16,6 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Finds the members of an old cluster that exist outside the group, where they neither see a restore nor confirm it.
@@ -49,15 +48,44 @@ public record OutsideMemberRules(
     }
 
     /**
-     * Returns a refusal if the members outside the group could be a quorum. A snapshot does not say which members are learners, so half of the
-     * members may be enough.
+     * Returns the members outside the group if they could be a quorum. A snapshot does not say which members are learners, so half of the members
+     * may be enough.
      */
-    public Optional<Refuse> refusal() {
-        List<String> names =
-                found().stream().map(RestoreCandidate.KnownMember::toString).toList();
-        return !names.isEmpty() && 2 * names.size() >= members.size()
-                ? Optional.of(outsideTheGroup(names))
+    public Optional<OutsideMembers> possibleQuorum() {
+        List<RestoreCandidate.KnownMember> found = found();
+        return !found.isEmpty() && 2 * found.size() >= members.size()
+                ? Optional.of(new OutsideMembers(found, serving().isPresent(), seen.group()))
                 : Optional.empty();
+    }
+
+    /** The same for several lists of one cluster, the oldest first. The latest list that shows such members names them best. */
+    public static Optional<OutsideMembers> possibleQuorumIn(List<OutsideMemberRules> lists) {
+        return lists.reversed().stream()
+                .flatMap(it -> it.possibleQuorum().stream())
+                .findFirst();
+    }
+
+    /**
+     * Returns the member list of a member that serves outside the group, if it differs from this list. Members may have been replaced since a
+     * snapshot, and the first snapshot after a restore has only one.
+     */
+    public Optional<List<RestoreCandidate.KnownMember>> presentMembers() {
+        return serving()
+                .filter(_ -> !seen.clusters().serves())
+                .map(it -> it.members().stream()
+                        .filter(member -> !member.peerUrls().isEmpty())
+                        .map(RestoreCandidate.KnownMember::of)
+                        .toList())
+                .filter(present -> !Set.copyOf(present).equals(Set.copyOf(members)));
+    }
+
+    private Optional<PeerState.Serving> serving() {
+        return members.stream()
+                .filter(this::answersOutside)
+                .flatMap(it -> answerOf(it).stream())
+                .flatMap(answer ->
+                        answer instanceof PeerState.Serving it && it.healthy() ? Stream.of(it) : Stream.empty())
+                .findFirst();
     }
 
     /** Returns whether most instances are terminated in each known member list of a cluster. */
@@ -117,13 +145,5 @@ public record OutsideMemberRules(
         Predicate<Instance> hasOtherMember =
                 instance -> members.stream().anyMatch(it -> !it.address().isName() && it.isOn(instance));
         return new DnsMemberPresenceRules(cluster, underNames, hasOtherMember, seen).isInGroup(state);
-    }
-
-    public static Refuse outsideTheGroup(List<String> members) {
-        return new Refuse(
-                "terminate their instances first, or attach them to the group again",
-                Rule.RESTORE_SNAPSHOT.because(
-                        "old members that are not in the group could keep the old cluster running: "
-                                + String.join(", ", members)));
     }
 }

@@ -3,6 +3,7 @@ package io.etcdaws.backup.restore.rules;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.etcdaws.Samples;
+import io.etcdaws.backup.restore.OutsideMemberProbe;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
@@ -11,11 +12,14 @@ import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.HostAddress;
+import io.etcdaws.model.etcd.Member;
+import io.etcdaws.platform.CommandFailedException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -62,7 +66,7 @@ class OutsideMemberRulesTest {
         OutsideMemberRules found = new OutsideMemberRules(Samples.CLUSTER, members, answers, instances, seen);
 
         assertEquals(outside, found.found().size());
-        assertEquals(refused, found.refusal().isPresent());
+        assertEquals(refused, found.possibleQuorum().isPresent());
     }
 
     @Test
@@ -100,6 +104,47 @@ class OutsideMemberRulesTest {
 
         OutsideMemberRules found = new OutsideMemberRules(Samples.CLUSTER, members, answers, Map.of(), seen(waiting));
 
-        assertEquals(refused, found.refusal().isPresent());
+        assertEquals(refused, found.possibleQuorum().isPresent());
+    }
+
+    /** The snapshot lists only the founder, as the first one after a restore does. */
+    @ParameterizedTest
+    @CsvSource({"true, i-0000000b i-0000000c", "false, i-0000000b"})
+    void aMemberThatServesLeadsToTheMembersThatTheSnapshotLacks(boolean hasQuorum, String attached)
+            throws CommandFailedException {
+        List<Member> present = List.of(Samples.B, Samples.C);
+        Map<HostAddress, PeerState> answers = Map.of(
+                Samples.address(2),
+                        Samples.serving(
+                                Samples.CLUSTER,
+                                Samples.B.id(),
+                                present,
+                                Optional.of(Samples.B.id()),
+                                hasQuorum,
+                                false),
+                Samples.address(3),
+                        Samples.serving(
+                                Samples.CLUSTER,
+                                Samples.C.id(),
+                                present,
+                                Optional.of(Samples.B.id()),
+                                hasQuorum,
+                                false));
+        OutsideMemberProbe probe = new OutsideMemberProbe(
+                asked -> asked.stream()
+                        .collect(
+                                Collectors.toMap(it -> it, it -> answers.getOrDefault(it, new PeerState.NotServing()))),
+                (_, _) -> Map.of());
+
+        OutsideMembers found = OutsideMemberRules.possibleQuorumIn(probe.examine(
+                        Samples.CLUSTER,
+                        List.of(List.of(RestoreCandidate.KnownMember.of(Samples.B))),
+                        seen(new PeerState.NotServing())))
+                .orElseThrow();
+
+        assertEquals(hasQuorum, found.serve());
+        assertEquals(
+                "aws autoscaling attach-instances --auto-scaling-group-name etcd --instance-ids " + attached,
+                found.problem().fix().commands().get(1).line());
     }
 }

@@ -1,6 +1,7 @@
 package io.etcdaws.backup.restore.rules.stages;
 
-import io.etcdaws.backup.restore.rules.OutsideMemberRules;
+import io.etcdaws.backup.restore.rules.OutsideMembers;
+import io.etcdaws.backup.restore.rules.RestoreCandidate;
 import io.etcdaws.backup.restore.rules.UnreadNodeDataRules;
 import io.etcdaws.membership.rules.DnsMemberPresenceRules;
 import io.etcdaws.membership.rules.RestoreFencingRules;
@@ -81,9 +82,9 @@ public final class RestoringNodeRules {
             return Optional.of(new Refuse(fix, Rule.RESTORE_SNAPSHOT.because("another restore is under way on " + on)));
         }
         FoundClusters found = observation.clusters();
-        List<String> outside = membersOutside(observation);
+        List<RestoreCandidate.KnownMember> outside = membersOutside(observation);
         if (!outside.isEmpty()) {
-            return Optional.of(OutsideMemberRules.outsideTheGroup(outside));
+            return Optional.of(new OutsideMembers(outside, found.serves(), observation.group()).refusal());
         }
         return replace ? Optional.empty() : whyNotLost(found, observation);
     }
@@ -124,17 +125,17 @@ public final class RestoringNodeRules {
     }
 
     /** Returns the old voters outside the group if they are a quorum, or else an empty list. They do not obey the group's tag. */
-    private static List<String> membersOutside(Observation observation) {
+    private static List<RestoreCandidate.KnownMember> membersOutside(Observation observation) {
         Optional<ClusterView> view = observation.clusters().view();
         List<Member> voters = view.map(ClusterView::voters).orElse(List.of());
-        List<String> outside = voters.stream()
+        List<RestoreCandidate.KnownMember> outside = voters.stream()
                 .filter(voter -> !OwnMemberFinder.isHere(voter, observation))
                 .filter(voter -> observation.instanceOf(voter).isEmpty())
                 .filter(voter -> !waitsInGroup(voter, view.orElseThrow(), observation))
                 .filter(voter -> mayServe(
                         view.orElseThrow().stateOf(voter),
                         observation.sightingOf(voter).orElse(null)))
-                .map(Member::toString)
+                .map(RestoreCandidate.KnownMember::of)
                 .toList();
         return outside.size() >= ClusterView.quorumOf(voters.size()) ? outside : List.of();
     }

@@ -179,7 +179,7 @@ class RestoringNodeRulesTest {
         assertEquals("", refusal(scene.peer("10.9.9.9", "not-serving"), true), "one of three cannot go on alone");
         String refusal = refusal(scene.peer("10.9.9.9", "holds-data"), true);
         assertTrue(
-                refusal.startsWith("old members that are not in the group could keep the old cluster running"),
+                refusal.startsWith("members of the cluster serve outside the group: other at 10.9.9.8, another"),
                 refusal);
     }
 
