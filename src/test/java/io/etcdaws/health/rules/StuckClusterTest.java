@@ -4,6 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.etcdaws.Samples;
+import io.etcdaws.backup.restore.rules.OutsideMembers;
+import io.etcdaws.backup.restore.rules.RestoreCandidate;
 import io.etcdaws.membership.rules.Scene;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.StoppedEtcdExamination;
@@ -257,5 +260,34 @@ class StuckClusterTest {
 
         assertEquals(List.of(EtcdAwsCommand.RESTORE_LATEST), fix.commands());
         assertFalse(fix.toString().contains("start etcd"), fix::toString);
+    }
+
+    @Test
+    void membersOutsideTheGroupComeBeforeARecoveryThatWaitsAndNoCheckAdvisesARestore() {
+        Scene scene = stopped("a not-serving", "b not-serving", "c not-serving").tag("c1");
+        Problem waits =
+                new Problem("the automatic recovery waits", Fix.of("decide yourself", EtcdAwsCommand.RESTORE_LATEST));
+        HealthChecks.Facts facts = Diagnoses.facts()
+                .with(
+                        "periodic",
+                        PeriodicModeState.running(
+                                Optional.of(List.of(new Finding(Finding.Kind.RECOVERY_WAITS, waits)))))
+                .build();
+        HealthCheckInput lost = new HealthCheckInput(scene.observation(), scene.policy(), facts);
+        OutsideMembers outside = new OutsideMembers(
+                List.of(RestoreCandidate.KnownMember.of(Samples.member(4))),
+                true,
+                lost.seen().group());
+
+        Diagnosis found = Diagnosis.of(lost.with(outside));
+
+        assertEquals(Finding.Kind.CLUSTER_OUTSIDE, found.verdict().kind());
+        assertEquals(outside.problem(), found.findings().getFirst().problem());
+        assertEquals(List.of(false, true), List.of(advisesRestore(found), advisesRestore(Diagnosis.of(lost))));
+    }
+
+    private static boolean advisesRestore(Diagnosis diagnosis) {
+        return diagnosis.findings().stream()
+                .anyMatch(it -> it.problem().fix().commands().contains(EtcdAwsCommand.RESTORE_LATEST));
     }
 }

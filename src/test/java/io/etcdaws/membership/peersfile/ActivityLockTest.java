@@ -2,6 +2,7 @@ package io.etcdaws.membership.peersfile;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import ch.qos.logback.classic.Level;
@@ -20,6 +21,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -90,6 +92,25 @@ class ActivityLockTest {
             reset.run();
             logger.setLevel(null);
             logger.detachAppender(logged);
+            reader.destroy();
+        }
+    }
+
+    @Test
+    void onlyAHolderButNoReaderKeepsAnActivityFromRunningAlone() throws IOException {
+        ActivityLock lock = ActivityLock.ofRestore(directory.resolve("peers"));
+        Process reader = startReader(lock);
+        Runnable reset = Threads.use(sleepingRuns(() -> {}));
+        try {
+            assertEquals("reading", reader.inputReader().readLine());
+
+            ActivityLock.Taken first = assertInstanceOf(ActivityLock.Taken.class, lock.takeAlone("first"));
+            assertEquals(new ActivityLock.HeldBy("first"), lock.takeAlone("second"));
+            first.lock().close();
+
+            assertEquals(Optional.empty(), lock.holder());
+        } finally {
+            reset.run();
             reader.destroy();
         }
     }

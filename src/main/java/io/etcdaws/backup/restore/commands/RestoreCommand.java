@@ -93,11 +93,12 @@ public final class RestoreCommand implements MutatingCommand<RestoreCommand.Plan
 
     @Override
     public CommandReport run(CommandSession session) throws Exception {
-        // A machine that cannot restore gets neither a lock nor a pause.
-        RestoreExecutor.Target.toReplace(session.settings());
+
         if (session.invocation().has(CommonOptions.DRY_RUN)) {
             warnOfRunningRestore(session);
         } else {
+            // A machine that cannot restore gets neither a lock nor a pause.
+            RestoreExecutor.Target.toReplace(session.settings());
             reserveNode(session);
             RecoveryHold.take(session);
         }
