@@ -107,6 +107,7 @@ class UndoIT extends WholeProgramTest {
                 .with("ETCD_AWS_CHANGES_INTERVAL", "1s");
         put(node, "/app/color", "red");
         put(node, "/app/old", "gone before");
+        long early = revision(node);
         etcdctl(node, "del /app/old");
         node.machine().periodic().enable();
         Awaitility.await("the recorder")
@@ -145,9 +146,11 @@ class UndoIT extends WholeProgramTest {
         assertEquals("after\n", etcdctl(node, "get --print-value-only /application"));
         assertSays(run(node, "history /applic --since now").succeeded(), "use --prefix /applic");
         assertFalse(run(node, "history /none").succeeded().contains("--prefix"));
-        assertSays(run(node, "undo /app/ --revision 3 --dry-run").succeeded(), "undo --prefix /app/ --revision 3");
         assertSays(
-                run(node, "undo /app/color --prefix /app/old --revision 3 --values --dry-run")
+                run(node, "undo /app/ --dry-run --revision " + early).succeeded(),
+                "undo --prefix /app/ --revision " + early);
+        assertSays(
+                run(node, "undo /app/color --prefix /app/old --values --dry-run --revision " + early)
                         .succeeded(),
                 "  /app/old\n    then: gone before\n",
                 "    now:  blue\n    then: red\n");
@@ -155,8 +158,11 @@ class UndoIT extends WholeProgramTest {
         run(node, lastCommandIn(undone) + " --yes").succeeded();
         assertEquals("", etcdctl(node, "get --prefix /app/"));
 
-        files.markSuspect(new ChangeFileName(5, 6, mistake.at(), 0, false));
-        assertEnds(7, "revisions 5 to 6 are suspect", run(node, "undo --prefix /app/ --revision 7 --yes"));
+        files.markSuspect(new ChangeFileName(early + 2, early + 3, mistake.at(), 0, false));
+        assertEnds(
+                7,
+                "revisions " + (early + 2) + " to " + (early + 3) + " are suspect",
+                run(node, "undo --prefix /app/ --yes --revision " + (early + 4)));
     }
 
     @Test
