@@ -28,7 +28,8 @@ import org.objectweb.asm.Type;
  * Rewrites a jar so that its lambdas are not serializable. All Scala lambdas are serializable. The class archive cannot
  * hold such lambdas, so Java generates their classes at each start. etcd-aws never serializes a lambda.
  *
- * <p>The archive cannot hold classes compiled for Java 5 either, such as picocli's, so they are upgraded to Java 8.
+ * <p>The archive cannot hold classes compiled for Java 5 either, such as picocli's, so they are upgraded to Java 8. {@link PlainSwitches}
+ * rewrites the switches over types in the same pass.
  *
  * <p>The build runs this step from source: {@code java -cp asm.jar PlainLambdas.java some.jar TIME}. All files get that time.
  */
@@ -94,7 +95,7 @@ public final class PlainLambdas {
         // Copies the unchanged parts as they are.
         ClassWriter writer = new ClassWriter(reader, 0);
         reader.accept(
-                new ClassVisitor(Opcodes.ASM9, writer) {
+                new ClassVisitor(Opcodes.ASM9, new PlainSwitches(writer)) {
                     @Override
                     public MethodVisitor visitMethod(int access, String name, String type, String generic, String[] thrown) {
                         return new CallSites(super.visitMethod(access, name, type, generic, thrown));
