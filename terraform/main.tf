@@ -15,11 +15,14 @@ variable "name" {
   type        = string
 }
 
+data "aws_default_tags" "provider" {}
 data "aws_partition" "current" {}
 data "aws_region" "current" {}
 
 locals {
   template = "${path.module}/../cloudformation/etcd-peers.yaml"
+
+  empty_default_tags = [for key, value in data.aws_default_tags.provider.tags : key if value == ""]
 
   parameters = {
     ClusterSize               = var.ClusterSize
@@ -107,6 +110,11 @@ resource "aws_cloudformation_stack" "etcd" {
     precondition {
       condition     = var.Alarms == "no" || length(compact([var.AlarmEmail, var.AlarmTopicArn])) > 0
       error_message = "The alarms would notify nobody, so a backup could fail for days. Set AlarmEmail or AlarmTopicArn. To notify nobody, set AlarmEmail = \"none\"."
+    }
+
+    precondition {
+      condition     = length(local.empty_default_tags) == 0
+      error_message = "CloudFormation refuses a tag with an empty value. In the provider's default_tags, give a value to: ${join(", ", local.empty_default_tags)}."
     }
   }
 }

@@ -2,6 +2,7 @@
 
 import json
 import os
+import re
 import shutil
 from pathlib import Path
 from typing import Any
@@ -50,6 +51,8 @@ class ProviderAws:
             return self.refresh(action, request.form.to_dict())
         if action == "CompleteLifecycleAction":
             return self.abandon(request.form.to_dict())
+        if action in ("CreateStack", "UpdateStack") and any(not value for name, value in request.form.items() if re.fullmatch(r"Tags\.member\.\d+\.Value", name)):
+            return refusal("ValidationError")  # The value of a stack's tag has at least one character.
         answer = ask_moto(request)
         correct_moto(action, request, answer)
         return answer

@@ -117,5 +117,23 @@ class ValidateTest(DirectoryTest):
         keys = re.findall(r'group_tag\.members\["(.*?)"\]', " ".join(self.root.planned()))
         self.assertCountEqual(["CostCenter", "Team", "Name", "etcd-aws:cluster"], keys)
 
+    def test_aTagWithAnEmptyValueIsLeftOutOfTheStackOrRefusedInThePlan(self) -> None:
+        def configure(default_tags: dict[str, str], tags: dict[str, str]) -> None:
+            configuration = {"provider": {"aws": {"default_tags": {"tags": default_tags}}}, "module": {"etcd": REQUIRED | {"tags": tags}}}
+            write(self.root.directory / "main.tf.json", json.dumps(configuration))
+
+        stack = "module.etcd.module.backup.aws_cloudformation_stack.kept"
+        configure({"Owner": "", "Team": ""}, {"Team": "storage", "Spare": ""})
+        self.assertIn("give a value to: Owner. Or", " ".join(self.root.shell("tofu init; tofu plan", code=1).split()))
+        configure({"Owner": "ops", "Team": ""}, {"Team": "storage", "Spare": ""})
+        self.root.shell(f"tofu apply -auto-approve -target={stack}")
+        self.assertEqual({"Owner": "ops", "Team": "storage", "etcd-aws:cluster": "etcd"}, self.root.resource(stack)["tags_all"])
+
+    def test_theReleasedModuleRefusesADefaultTagWithAnEmptyValue(self) -> None:
+        write(self.root.directory / "provider.tf", 'provider "aws" {\n  default_tags { tags = { Owner = "ops" } }\n}\n')
+        self.plan_snippet("terraform/README.md")
+        write(self.root.directory / "provider.tf", 'provider "aws" {\n  default_tags { tags = { Owner = "" } }\n}\n')
+        self.assertIn("give a value to: Owner.", " ".join(self.root.shell("tofu plan", code=1).split()))
+
     def test_allFilesAreFormatted(self) -> None:
         self.root.shell("tofu fmt -check -diff -recursive ../terraform")

@@ -14,6 +14,7 @@ variable "version_days" { type = number }
 variable "tags" { type = map(string) }
 
 data "aws_caller_identity" "current" {}
+data "aws_default_tags" "provider" {}
 data "aws_partition" "current" {}
 
 locals {
@@ -46,6 +47,10 @@ locals {
     )
   }
 
+  # Unlike other resources, a stack takes no tag with an empty value.
+  stack_tags         = { for key, value in var.tags : key => value if value != "" }
+  empty_default_tags = [for key, value in merge(data.aws_default_tags.provider.tags, local.stack_tags) : key if value == ""]
+
   bucket      = var.earlier_bucket == null ? terraform_data.bucket.output : var.earlier_bucket
   bucket_arn  = "arn:${data.aws_partition.current.partition}:s3:::${local.bucket}"
   kms_key_arn = var.kms_key_arn == null ? lookup(aws_cloudformation_stack.kept.outputs, "Key", null) : var.kms_key_arn
@@ -60,7 +65,14 @@ resource "terraform_data" "generation" {
 resource "aws_cloudformation_stack" "kept" {
   name          = "etcd-aws-${var.name}-${substr(terraform_data.generation.id, 0, 8)}"
   template_body = jsonencode(local.template)
-  tags          = var.tags
+  tags          = local.stack_tags
+
+  lifecycle {
+    precondition {
+      condition     = length(local.empty_default_tags) == 0
+      error_message = "CloudFormation refuses a tag with an empty value. In the provider's default_tags, give a value to: ${join(", ", local.empty_default_tags)}. Or move such tags to the module's variable tags."
+    }
+  }
 }
 
 # Each update of a stack makes its outputs unknown, which would replace the cluster.
