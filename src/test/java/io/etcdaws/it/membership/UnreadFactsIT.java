@@ -25,6 +25,8 @@ import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A fact about a start of etcd cannot be read, or is not what it seems. */
 @Tag("unread-facts")
@@ -305,13 +307,60 @@ class UnreadFactsIT extends WholeProgramTest {
     }
 
     @Test
+    void aNewDirectoryInAnEmptyParentIsAnEmptyBackup() throws IOException {
+        Path parent = Files.createDirectory(directory.resolve("backups"));
+        LabNode node = groupOf(1).node(0).with("ETCD_AWS_SNAPSHOT_LOCATION", parent + "/etcd");
+
+        node.decideAndStartEtcd("--timeout", "20s");
+
+        LabGroup.awaitHealthy(List.of(node));
+    }
+
+    /** The lines have SOURCE for a directory of the test. */
+    private MachineView withTable(LabNode node, String lines) throws IOException {
+        Path source = Files.createDirectories(directory.resolve("source"));
+        Path table = Files.writeString(directory.resolve("fstab"), lines.replace("SOURCE", source.toString()));
+        return new MachineView(node).after("mount --bind " + table + " /etc/fstab");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"SOURCE, DIRECTORY", "SOURCE, /mnt", "DIRECTORY, DIRECTORY"})
+    void aBindMountOnTheSameDeviceIsMounted(String source, String target) throws IOException {
+        String own = Files.createDirectory(directory.resolve("mount point")).toString();
+        LabNode node =
+                groupOf(1).node(0).with("ETCD_AWS_SNAPSHOT_LOCATION", target.replace("DIRECTORY", own) + "/etcd");
+        String line =
+                (source + " " + target + " none nofail,bind 0 0\n").replace("DIRECTORY", own.replace(" ", "\\040"));
+
+        withTable(node, line).after("mount --all").run("--once --timeout 20s").succeeded();
+
+        assertTrue(node.peers().contains("ETCD_INITIAL_CLUSTER_STATE=new"), node::peers);
+    }
+
+    @Test
+    void aBindMountCountsOnlyIfItAndItsSourceAreMounted() throws IOException {
+        Path point = Files.createDirectory(directory.resolve("mount-point"));
+        LabNode node = groupOf(1).node(0).with("ETCD_AWS_SNAPSHOT_LOCATION", point + "/etcd");
+        String bind = "SOURCE " + point + " none bind 0 0\n";
+        String missing = " is in /etc/fstab or in a mount unit, but is not mounted";
+
+        // systemd mounts each directory that a unit may write to on itself.
+        MachineView inUnit = withTable(node, bind).after("mount --bind " + point + " " + point);
+        assertEnds(REFUSED, point + missing, inUnit.run("--once --timeout 8s"));
+        MachineView ofBarePoint =
+                withTable(node, "server:/ SOURCE nfs noauto 0 0\n" + bind).after("mount " + point);
+        assertEnds(REFUSED, "source" + missing, ofBarePoint.run("--once --timeout 8s"));
+        assertFalse(Files.exists(node.peersFile()));
+    }
+
+    @Test
     void aBackupThatIsNotMountedIsNoEmptyBackup() throws IOException {
         LabNode node = groupOf(1).node(0);
         Path point = Files.createDirectory(directory.resolve("mount-point"));
         Path table = Files.writeString(directory.resolve("fstab"), "server:/ " + point + " nfs nofail 0 0\n");
         String configured = "mount --bind " + table + " /etc/fstab";
 
-        node.with("ETCD_AWS_SNAPSHOT_LOCATION", point.resolve("etcd").toString());
+        node.with("ETCD_AWS_SNAPSHOT_LOCATION", point.resolve("backups/etcd").toString());
         assertEnds(REFUSED, "is missing. Mount its file system", node.run("--once", "--timeout", "8s"));
         node.with("ETCD_AWS_SNAPSHOT_LOCATION", point.toString());
         assertEnds(
