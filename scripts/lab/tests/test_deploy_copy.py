@@ -1,5 +1,6 @@
 """Runs the commands for a copy in docs/backup/backups.md. The emulator replicates new files, but runs no batch job."""
 
+import re
 from typing import Any
 
 import pytest
@@ -52,6 +53,15 @@ class CopyCommandsTest(OperatorTest):
         step = runbooks.block("Encrypt the backup of a stack", "WithKmsKey")
         self.assertIn("CopyKmsKey\t", self.follow(step))
         self.assertEqual([bucket], self.buckets())
+
+    def test_theManualFindsTheKeyOfAFileAfterItsBucketHasLostThatKey(self) -> None:
+        s3, encryption = self.client("s3"), {"SSEAlgorithm": "aws:kms", "KMSMasterKeyID": COPY_KEY}
+        s3.create_bucket(Bucket="source")
+        s3.put_bucket_encryption(Bucket="source", ServerSideEncryptionConfiguration={"Rules": [{"ApplyServerSideEncryptionByDefault": encryption}]})
+        s3.put_object(Bucket="source", Key="etcd/last.db.gz", Body=b"data")
+        s3.delete_bucket_encryption(Bucket="source")  # as Terraform's destroy does
+        (command,) = re.findall(r"`(aws s3api head-object .*?)`", (ROOT / "docs/backup/restore.md").read_text())
+        self.assertIn(COPY_KEY, self.follow(command, FILE="etcd/last.db.gz"))
 
     def test_aStackOfAReleaseIsToldToGetTheRoleFirst(self) -> None:
         self.aws.add_stack("etcd", "CREATE_COMPLETE").parameters = {"CopyBucket": ""}
