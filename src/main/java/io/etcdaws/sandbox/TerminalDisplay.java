@@ -1,6 +1,7 @@
 package io.etcdaws.sandbox;
 
 import io.etcdaws.platform.os.ChildProcess;
+import java.io.Console;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.time.Duration;
@@ -71,29 +72,19 @@ final class TerminalDisplay {
     /** Never redraws if {@code plain}. */
     static TerminalDisplay of(PrintStream out, boolean typedIn, boolean plain) {
         boolean dumb = "dumb".equals(System.getenv("TERM")) || System.getenv("TERM") == null;
-        return new TerminalDisplay(out, !plain && !dumb && isTerminal(), typedIn, TerminalDisplay::askStty);
-    }
-
-    private static boolean isTerminal() {
-        ProcessBuilder test = new ProcessBuilder("sh", "-c", "test -t 0 && test -t 1").inheritIO();
-        try {
-            return askTerminal(test).exitCode() == 0;
-        } catch (IOException _) {
-            return false;
-        }
+        Console console = System.console();
+        boolean terminal = console != null && console.isTerminal();
+        return new TerminalDisplay(out, !plain && !dumb && terminal, typedIn, TerminalDisplay::askStty);
     }
 
     private static Optional<Size> askStty() {
         ProcessBuilder stty = new ProcessBuilder("stty", "size").redirectInput(ProcessBuilder.Redirect.INHERIT);
-        try (Scanner numbers = new Scanner(askTerminal(stty).output())) {
+        try (Scanner numbers = new Scanner(ChildProcess.run(stty, Duration.ofSeconds(10), "Use another terminal")
+                .output())) {
             return Optional.of(new Size(numbers.nextInt(), numbers.nextInt()));
         } catch (IOException | NoSuchElementException | CancellationException _) {
             return Optional.empty();
         }
-    }
-
-    private static ChildProcess.Ended askTerminal(ProcessBuilder question) throws IOException {
-        return ChildProcess.run(question, Duration.ofSeconds(10), "Use another terminal");
     }
 
     boolean isLive() {
