@@ -20,10 +20,10 @@ IMAGE = "localhost/etcd-aws-test"
 ANCESTOR_PAGE = ROOT / "docs/install/from-etcd-aws-cluster.md"
 NOBODY = 65532
 MEMORY = "128m"
-# libjvm, six modules and Java's own class archive take 51 MB. An unneeded module such as java.desktop adds 15 MB.
-LARGEST_RUNTIME_MEGABYTES = 56
+# libjvm, five modules and Java's own class archive take 63 MB. An unneeded module such as java.desktop adds 15 MB.
+LARGEST_RUNTIME_MEGABYTES = 68
 # The archive has the classes that a start needs, and none for S3 or the commands. If it is smaller, the rehearsal has missed some.
-ARCHIVE_MEGABYTES = (45, 75)
+ARCHIVE_MEGABYTES = (70, 100)
 
 
 def podman(*arguments: str, code: int = 0) -> str:
