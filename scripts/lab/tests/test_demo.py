@@ -179,7 +179,7 @@ class DemoTest(DirectoryTest):
             next(cache.glob(f"etcd-v*/bin/{name}")).write_bytes(b"\x7fELF")
             self.assertIn("downloading", self.start())
         next(cache.glob("etcd-v*/bin/etcd")).unlink()
-        write(self.scripts.parent / "pyproject.toml", "")
+        write(self.scripts / "lab/pyproject.toml", "")
         write(cache / "python-packages/.made-from", "")
         self.assertRegex(self.etcd_of_commit(), r"downloading .*\nETCD_37=.*\nsetup: installing python-packages")
 

@@ -14,7 +14,7 @@ UNTYPED = "def twice(number):\n    return 2 * number\n"
 
 class LintTest(DirectoryTest):
     def lint(self, files, code):
-        for name in ("scripts/lab/tools/lint", "scripts/lab/tools/common.sh", "scripts/lab/lint-exempt.txt", "pyproject.toml", "eslint.config.cjs"):
+        for name in ("scripts/lab/tools/lint", "scripts/lab/tools/common.sh", "scripts/lab/lint-exempt.txt", "scripts/lab/pyproject.toml", "scripts/lab/eslint.config.cjs"):
             (self.directory / name).parent.mkdir(parents=True, exist_ok=True)
             shutil.copy(ROOT / name, self.directory / name)
         for name, text in files.items():

@@ -5,7 +5,7 @@ import shutil
 
 import pytest
 
-from support import ROOT, SCRIPTS, DirectoryTest, run, write
+from support import SCRIPTS, DirectoryTest, run, write
 
 pytestmark = [pytest.mark.suite(name="scripts"), pytest.mark.thorough]
 
@@ -36,7 +36,7 @@ class RunnerTest(DirectoryTest):
         write(self.lab / "moto/__init__.py", "")
         write(self.lab / "moto/settings.py", "INITIAL_NO_AUTH_ACTION_COUNT = 0")
         for name in ("conftest.py", "pyproject.toml"):
-            shutil.copy(ROOT / name, self.directory)
+            shutil.copy(SCRIPTS / "lab" / name, self.lab)
 
     def deploy(self, *names: str, code: int = 0) -> str:
         return run(self.lab / "tools/test-deploy", *names, code=code, DEPLOY_JOBS="1", PROMTOOL="", PYTEST_DISABLE_PLUGIN_AUTOLOAD="1")
@@ -63,9 +63,9 @@ class RunnerTest(DirectoryTest):
     def test_noTestGetsATemporaryDirectoryThatTheShellWouldSplit(self) -> None:
         write(self.lab / "tests/test_paths.py", "import os, tempfile\ndef test_path(): assert ' ' not in tempfile.gettempdir() + os.environ['TMPDIR']")
         (spaced := self.directory / "a b").mkdir()
-        self.assertIn("1 passed", run("env", "-C", self.directory, "pytest", "-k", "test_path", TMPDIR=str(spaced)))
+        self.assertIn("1 passed", run("env", "-C", self.lab, "pytest", "-k", "test_path", TMPDIR=str(spaced)))
 
     def test_thePytestOfAnotherPythonHandsOver(self) -> None:
         self.stub("lab/bin/python3", 'echo "lab $*"')
-        said = run("env", "-C", self.directory, "pytest", "-k", "one", LAB_PYTHON=f"{self.directory}/lab/bin/python3")
+        said = run("env", "-C", self.lab, "pytest", "-k", "one", LAB_PYTHON=f"{self.directory}/lab/bin/python3")
         self.assertEqual("lab -m pytest -k one\n", said)

@@ -52,5 +52,5 @@ def integration_tests(tag: str, options: str = "", forks: int = 1) -> str:
 
 
 def python_tests(suite: str, condition: str = "") -> str:
-    pytest = 'PYTEST_ADDOPTS= DEPLOY_PACKAGES="$SCRATCH/packages" "$LAB_PYTHON" -u -m pytest -v --junit-xml="$REPORTS/TEST-pytest.xml"'
+    pytest = 'PYTEST_ADDOPTS= DEPLOY_PACKAGES="$SCRATCH/packages" "$LAB_PYTHON" -u -m pytest -v scripts/lab cloudformation/tests --junit-xml="$REPORTS/TEST-pytest.xml"'
     return f"""{pytest} -m 'suite(name="{suite}") {condition}'"""

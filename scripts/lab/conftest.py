@@ -13,7 +13,7 @@ from unittest import mock
 
 import pytest
 
-ROOT = Path(__file__).parent
+ROOT = Path(__file__).resolve().parents[2]
 # If the caller has set a variable of setup, its tool is installed.
 GIVEN = {name for name, value in os.environ.items() if value}
 COLLECTED: list[pytest.Item] = []  # also those that are not selected
@@ -71,14 +71,15 @@ def pytest_configure(config: pytest.Config) -> None:
 
 def pytest_itemcollected(item: pytest.Item) -> None:
     COLLECTED.append(item)
-    for marker in [marker for name, markers in MARKERS.items() if f"/{name}" in item.nodeid for marker in markers]:
+    job, test = item.path.stem.removeprefix("test_"), item.nodeid.split("::")[1:]
+    place = "::".join([item.path.name, *test])
+    for marker in [marker for name, markers in MARKERS.items() if place.startswith(name) for marker in markers]:
         item.add_marker(marker)
     for need, implied in (("machines", "deploy_tools"), ("deploy_tools", "jar"), ("deploy_tools", "root")):
         if item.get_closest_marker(need):
             item.add_marker(implied)
     # The names of test-deploy. The brackets keep -k from matching a part of one.
     kind = "slow" if item.get_closest_marker("deploy_tools") else "with-jar" if item.get_closest_marker("jar") else "without-jar"
-    job, test = item.path.stem.removeprefix("test_"), item.nodeid.split("::")[1:]
     item.extra_keyword_matches.update(f"[{name}]" for name in (kind, job, job.split("_")[0], *test, ".".join(test)))
 
 
