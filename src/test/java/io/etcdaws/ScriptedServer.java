@@ -79,10 +79,10 @@ public final class ScriptedServer implements AutoCloseable {
     private final List<Request> requests = new CopyOnWriteArrayList<>();
     private final List<Socket> connections = new CopyOnWriteArrayList<>();
     private final CountDownLatch hungUp = new CountDownLatch(1);
-    private volatile Function<Request, Answer> otherwise = request -> text(404, "404 page not found\n");
+    private volatile Function<Request, Answer> otherwise = _ -> text(404, "404 page not found\n");
 
     private ScriptedServer(ServerSocket socket) {
-        this(socket, server -> {});
+        this(socket, _ -> {});
     }
 
     private ScriptedServer(ServerSocket socket, Consumer<ScriptedServer> scripting) {
@@ -93,7 +93,7 @@ public final class ScriptedServer implements AutoCloseable {
 
     /** Starts a server that answers 404 until a path is scripted. */
     public static ScriptedServer start() {
-        return start(0, server -> {});
+        return start(0, _ -> {});
     }
 
     /** A client may already try that port, so the server accepts it only once it is scripted. */
@@ -175,7 +175,7 @@ public final class ScriptedServer implements AutoCloseable {
 
     /** Sets the answer to requests such as {@code GET /version}. */
     public ScriptedServer on(String methodAndPath, Answer answer) {
-        return on(methodAndPath, request -> answer);
+        return on(methodAndPath, _ -> answer);
     }
 
     public ScriptedServer on(String methodAndPath, Function<Request, Answer> answer) {
@@ -185,7 +185,7 @@ public final class ScriptedServer implements AutoCloseable {
 
     /** Sets the answer to all other requests. */
     public ScriptedServer otherwise(Answer answer) {
-        return otherwise(request -> answer);
+        return otherwise(_ -> answer);
     }
 
     public ScriptedServer otherwise(Function<Request, Answer> answer) {
@@ -242,7 +242,7 @@ public final class ScriptedServer implements AutoCloseable {
                 int number = connections.size();
                 daemon(() -> serve(connection, number));
             }
-        } catch (IOException e) {
+        } catch (IOException _) {
             // The server was closed.
         }
     }
@@ -262,7 +262,7 @@ public final class ScriptedServer implements AutoCloseable {
             if (answer.then() == Then.HANGS) {
                 awaitHangUp(in);
             }
-        } catch (IOException e) {
+        } catch (IOException _) {
             // The handshake failed, or the client closed the connection.
         }
     }
@@ -278,7 +278,7 @@ public final class ScriptedServer implements AutoCloseable {
             if (in.read() < 0) {
                 hungUp.countDown();
             }
-        } catch (IOException e) {
+        } catch (IOException _) {
             hungUp.countDown();
         }
     }

@@ -110,7 +110,7 @@ public final class TestProxy implements AutoCloseable {
         Thread thread = new Thread(() -> {
             try {
                 work.run();
-            } catch (IOException e) {
+            } catch (IOException _) {
                 // A connection, or the proxy, was closed.
             }
         });

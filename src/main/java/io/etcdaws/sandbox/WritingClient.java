@@ -77,7 +77,7 @@ final class WritingClient {
 
     /** Writes until the program exits. It blocks, so it must stay out of the common pool, which may have only one thread. */
     void start() {
-        var unused = Executors.newSingleThreadScheduledExecutor(BackgroundIo::newThread)
+        var _ = Executors.newSingleThreadScheduledExecutor(BackgroundIo::newThread)
                 .scheduleWithFixedDelay(() -> note(write()), 0, PAUSE_MILLIS, TimeUnit.MILLISECONDS);
     }
 

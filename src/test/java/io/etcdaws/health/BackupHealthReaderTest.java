@@ -34,7 +34,7 @@ class BackupHealthReaderTest {
         Settings settings = Settings.load(
                 CommandLineOverrides.observing(Optional.empty(), Optional.empty()),
                 Map.of("ETCD_AWS_SNAPSHOT_LOCATION", "s3://bucket"));
-        return new BackupHealthReader(settings, bucket::storeAt, (snapshots, newest) -> Optional.empty(), false)
+        return new BackupHealthReader(settings, bucket::storeAt, (_, _) -> Optional.empty(), false)
                 .of(Samples.observation(
                         Samples.M0,
                         Samples.SELF,

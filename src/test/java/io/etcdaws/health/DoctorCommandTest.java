@@ -74,8 +74,8 @@ class DoctorCommandTest {
         credentials.forEach(name -> System.setProperty(name, "test"));
         URI location = URI.create("s3://bucket");
         try (ScriptedServer server = ScriptedServer.start()
-                        .otherwise(any ->
-                                xml(status, "<VersioningConfiguration>" + answer + "</VersioningConfiguration>"));
+                        .otherwise(
+                                _ -> xml(status, "<VersioningConfiguration>" + answer + "</VersioningConfiguration>"));
                 SnapshotStore store = new S3Store(
                         kit.system(), Defaults.AWS.build(), location, "us-east-1", Optional.of(server.url()))) {
             Scene scene = Scene.running("a", "a leader");

@@ -139,7 +139,7 @@ class StatusTextTest {
                 Scene.NOW,
                 Duration.ofMinutes(30),
                 "s3://backups",
-                Optional.of(new SnapshotPosition(newest, newest.at(), 500)).filter(any -> storeFailure.isEmpty()),
+                Optional.of(new SnapshotPosition(newest, newest.at(), 500)).filter(_ -> storeFailure.isEmpty()),
                 Optional.empty(),
                 Optional.empty());
         HealthChecks.Stored stored = storeFailure.isPresent()
@@ -157,7 +157,7 @@ class StatusTextTest {
         boolean servesHere = seen.ownEtcd() instanceof PeerState.Serving;
         long serving = seen.peers(PeerState.Serving.class).count();
         HealthChecks.Machine machine = new HealthChecks.Machine(
-                Optional.of(Duration.ZERO).filter(any -> serving > (servesHere ? 1 : 0)),
+                Optional.of(Duration.ZERO).filter(_ -> serving > (servesHere ? 1 : 0)),
                 Map.of(),
                 OptionalDouble.of(0.5),
                 servesHere ? OptionalDouble.of(0) : OptionalDouble.empty());

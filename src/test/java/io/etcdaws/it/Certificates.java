@@ -17,7 +17,7 @@ public record Certificates(Path directory) {
     }
 
     public static Certificates create(Path directory, LabGroup group, String subject, String usages) {
-        EmulatedInstance first = group.cloud().instances().get(0);
+        EmulatedInstance first = group.cloud().instances().getFirst();
         Processes.run("""
                 cd %s
                 echo basicConstraints=CA:FALSE keyUsage=critical,digitalSignature extendedKeyUsage=%s \

@@ -98,12 +98,12 @@ class ClusterCapabilitiesIT extends SharedGroupTest {
         int before = live.writer().acknowledged();
         Awaitility.await("writes").until(() -> live.writer().acknowledged() > before);
 
-        String defragmented = live.running().get(0).run("defrag").succeeded();
+        String defragmented = live.running().getFirst().run("defrag").succeeded();
         // Leadership transfers are not counted, because periodic mode may have made one at the same time.
         Stream<String> steps = defragmented.lines().filter(line -> line.startsWith("defragment the database of "));
         assertEquals(3, steps.count(), defragmented);
 
-        Result doctor = live.running().get(0).run("doctor");
+        Result doctor = live.running().getFirst().run("doctor");
         assertEquals(10, doctor.exitCode(), doctor::toString);
         assertEquals(
                 List.of(

@@ -43,7 +43,7 @@ public final class EtcdGateway {
         token.ifPresent(it -> request.header("Authorization", it));
         return HTTP.sendAsync(request.build(), BodyHandlers.ofString())
                 .thenApply(EtcdGateway::read)
-                .exceptionally(failure -> Optional.empty());
+                .exceptionally(_ -> Optional.empty());
     }
 
     private static Optional<JsonObject> read(HttpResponse<String> response) {
@@ -107,7 +107,7 @@ public final class EtcdGateway {
                 .timeout(Duration.ofSeconds(5))
                 .build();
         return HTTP.sendAsync(request, BodyHandlers.ofString())
-                .handle((response, failure) -> Optional.ofNullable(response))
+                .handle((response, _) -> Optional.ofNullable(response))
                 .join();
     }
 

@@ -51,7 +51,7 @@ public final class LabGroup {
         this.version = version;
         this.etcdFlags = List.of(etcdFlags);
         emulatedGroup.setHooks(false);
-        IntStream.range(0, desired).forEach(node -> launch());
+        IntStream.range(0, desired).forEach(_ -> launch());
     }
 
     private LabNode addNode(EmulatedInstance instance) {
@@ -132,7 +132,7 @@ public final class LabGroup {
         Assertions.assertEquals(1, advised.size(), text);
         Path tools = Path.of(Tools.required("LAB_PYTHON")).getParent();
         Processes.run("env -i AWS_ACCESS_KEY_ID=lab AWS_SECRET_ACCESS_KEY=lab AWS_DEFAULT_REGION=us-east-1"
-                + " AWS_EC2_METADATA_DISABLED=true '" + tools + "'/" + advised.get(0) + " --endpoint-url " + apis);
+                + " AWS_EC2_METADATA_DISABLED=true '" + tools + "'/" + advised.getFirst() + " --endpoint-url " + apis);
     }
 
     public ControlledGroup cloud() {

@@ -365,7 +365,7 @@ public final class LabNode {
 
     /** Returns the number of member directories that etcd-aws has set aside. */
     public long dataSetAside() {
-        return dataDirectory().toFile().list((parent, name) -> name.startsWith("member.old-")).length;
+        return dataDirectory().toFile().list((_, name) -> name.startsWith("member.old-")).length;
     }
 
     /** Terminates the instance and stops its processes. */

@@ -39,7 +39,7 @@ public final class LiveGroup {
     private final Writer writer;
     private final Repeater polls;
     private final Repeater writes;
-    private Predicate<Change> mayBeUnaudited = change -> false;
+    private Predicate<Change> mayBeUnaudited = _ -> false;
 
     /** The machines are still switched off. {@code setUp} configures each node before it is switched on. */
     public LiveGroup(LabGroup group, Consumer<LabNode> setUp) {
@@ -196,7 +196,7 @@ public final class LiveGroup {
     public LabNode leader() {
         return Awaitility.await("a leader")
                 .until(() -> running.stream().filter(LiveGroup::leads).toList(), leaders -> !leaders.isEmpty())
-                .get(0);
+                .getFirst();
     }
 
     private static boolean leads(LabNode node) {

@@ -99,8 +99,8 @@ class PowerFailureIT extends RestoringTest {
 
         List<Snapshot> saved = store(group).catalog().readable();
         assertEquals(1, saved.size());
-        try (InputStream checked = store(group).open(saved.get(0))) {
-            assertTrue(checked.readAllBytes().length > saved.get(0).size());
+        try (InputStream checked = store(group).open(saved.getFirst())) {
+            assertTrue(checked.readAllBytes().length > saved.getFirst().size());
         }
     }
 
@@ -129,7 +129,7 @@ class PowerFailureIT extends RestoringTest {
         LiveGroup live = live(groupWithDisk(3)).formed();
         LabNode sick = live.running().get(0);
         live.mayLeave(sick.id());
-        live.mayBeUnaudited(change -> true); // The log is on that disk.
+        live.mayBeUnaudited(_ -> true); // The log is on that disk.
         sick.machine().powerOff();
         Spoiling.damageDatabase(sick);
         Processes.run("sync -f " + sick.directory());

@@ -50,7 +50,7 @@ public record Procedure(Path page, Map<String, String> variables) {
                 .map(block -> block.group(2))
                 .toList();
         assertEquals(1, blocks.size(), () -> "blocks with '" + text + "' in " + page + ": " + blocks);
-        return blocks.get(0);
+        return blocks.getFirst();
     }
 
     private void runInShell(LabNode node, String script) {

@@ -47,6 +47,6 @@ public final class Rebuilds {
                     node.etcdctl("get", WrongValue.KEY).succeeded());
         }
         List<JsonObject> audits = Awaitility.await("the audit line").until(() -> rebuilds(live), it -> !it.isEmpty());
-        assertTrue(audits.get(0).get("why").getAsString().contains(why), audits::toString);
+        assertTrue(audits.getFirst().get("why").getAsString().contains(why), audits::toString);
     }
 }

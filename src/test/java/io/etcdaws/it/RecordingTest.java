@@ -54,7 +54,7 @@ public abstract class RecordingTest extends WholeProgramTest {
 
     public Processes.Running periodicMode(LabNode node) {
         programs.add(node.start());
-        return programs.get(programs.size() - 1);
+        return programs.getLast();
     }
 
     public static boolean hasSaid(Processes.Running program, String text) {
@@ -75,7 +75,7 @@ public abstract class RecordingTest extends WholeProgramTest {
 
     public static ChangeFileName awaitSaved(ChangeFileDirectory files, long revision) {
         return Awaitility.await("revision " + revision + " in the store")
-                .until(() -> files.lastAfter(revision - 1, any -> true), Optional::isPresent)
+                .until(() -> files.lastAfter(revision - 1, _ -> true), Optional::isPresent)
                 .orElseThrow();
     }
 
@@ -99,7 +99,7 @@ public abstract class RecordingTest extends WholeProgramTest {
         return Awaitility.await("a recorded hash")
                 .until(
                         () -> awaitSaved(files, write.getAsLong()).last(),
-                        any -> assertDoesNotThrow(() -> hasHash(store, files.cluster())));
+                        _ -> assertDoesNotThrow(() -> hasHash(store, files.cluster())));
     }
 
     /**
@@ -110,9 +110,9 @@ public abstract class RecordingTest extends WholeProgramTest {
         List<Snapshot> snapshots = assertDoesNotThrow(() -> store.catalog().readable());
         try {
             new RevisionAtTimeFinder(store, snapshots, Instant.now(), Optional.empty(), true)
-                    .prove(time, Duration.ZERO, progress -> {});
+                    .prove(time, Duration.ZERO, _ -> {});
             return true;
-        } catch (RevisionAtTimeFinder.Unproven e) {
+        } catch (RevisionAtTimeFinder.Unproven _) {
             return false;
         }
     }

@@ -36,7 +36,7 @@ public abstract class RestoringTest extends WholeProgramTest {
     }
 
     private static LiveGroup saveOldAndWriteNew(LiveGroup live) {
-        LabNode node = live.running().get(0);
+        LabNode node = live.running().getFirst();
         node.etcdctl("put", "k", "old").succeeded();
         node.run("snapshot", "save").succeeded();
         node.etcdctl("put", "k", "new").succeeded();
@@ -70,7 +70,7 @@ public abstract class RestoringTest extends WholeProgramTest {
         String command = Pattern.compile("(?m)^ +etcd-aws (snapshot (?:restore|export) [^\"\n]+)")
                 .matcher(printed.replace("\\n", "\n"))
                 .results()
-                .reduce((earlier, later) -> later)
+                .reduce((_, later) -> later)
                 .orElseThrow(() -> new AssertionError("no advice in " + printed))
                 .group(1);
         return Stream.concat(Stream.of(command.split(" ", -1)), Stream.of(more)).toArray(String[]::new);

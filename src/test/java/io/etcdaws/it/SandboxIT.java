@@ -80,7 +80,7 @@ class SandboxIT {
                 .map(it -> Long.valueOf(it.group(1)))
                 .toList();
         // etcd-aws itself makes a few revisions, with its lock.
-        assertTrue(revisions.get(revisions.size() - 1) > revisions.get(0) + 50, result::toString);
+        assertTrue(revisions.getLast() > revisions.getFirst() + 50, result::toString);
     }
 
     @Test

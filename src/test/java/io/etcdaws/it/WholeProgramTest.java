@@ -49,7 +49,7 @@ public abstract class WholeProgramTest {
     }
 
     public LiveGroup live(LabGroup group) {
-        return live(group, node -> {});
+        return live(group, _ -> {});
     }
 
     public LiveGroup live(LabGroup group, Consumer<LabNode> setUp) {

@@ -78,7 +78,7 @@ public final class Writer {
 
     private Optional<JsonObject> read() {
         Map<String, String> range = Map.of("key", EtcdGateway.encode(PREFIX), "range_end", EtcdGateway.encode(END));
-        return EtcdGateway.ask(nodes.get(0), "kv/range", range, Duration.ofMinutes(1))
+        return EtcdGateway.ask(nodes.getFirst(), "kv/range", range, Duration.ofMinutes(1))
                 .join();
     }
 }

@@ -51,15 +51,15 @@ class DefragmenterTest extends HttpEtcdClientFixture {
                 DataDirectory.UNIDENTIFIED,
                 Map.of(ADDRESS, probe()));
         List<MaintenanceStep> taken = new ArrayList<>();
-        MaintenanceStep step = new Defragmenter(client, address -> endpoint, new DatabaseDirectory(Path.of("missing")))
-                .takeNext(seen, now -> DefragmentationRules.next(now, (member, database) -> true), taken::add);
+        MaintenanceStep step = new Defragmenter(client, _ -> endpoint, new DatabaseDirectory(Path.of("missing")))
+                .takeNext(seen, now -> DefragmentationRules.next(now, (_, _) -> true), taken::add);
         assertEquals(taken.size(), asked("POST /v3/maintenance/defragment {}").size(), step.toString());
         return step.toString();
     }
 
     private void assertReleased() {
         List<String> asked = clientPort.asked();
-        assertEquals(Transcripts.RELEASE_REQUEST, asked.get(asked.size() - 1));
+        assertEquals(Transcripts.RELEASE_REQUEST, asked.getLast());
     }
 
     @Test
@@ -77,7 +77,7 @@ class DefragmenterTest extends HttpEtcdClientFixture {
 
     @Test
     void decidesAgainOnWhatHasChangedBeforeTheLockWasTaken() {
-        clientPort.on("POST /v3/kv/txn", request -> {
+        clientPort.on("POST /v3/kv/txn", _ -> {
             clientPort.on(LIST, MEMBERS);
             return Transcripts.LOCK_TAKEN;
         });

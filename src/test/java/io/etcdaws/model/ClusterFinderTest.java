@@ -81,7 +81,7 @@ class ClusterFinderTest {
         FoundClusters found = found("a no-quorum list a term 2 index 90, b no-quorum term 3 index 10");
         ClusterView view = found.withoutQuorum().orElseThrow();
         assertEquals(3, view.members().size());
-        assertFalse(view.healthy(view.members().get(0)));
+        assertFalse(view.healthy(view.members().getFirst()));
     }
 
     @ParameterizedTest

@@ -22,12 +22,12 @@ class ChildProcessRunnerTest {
     @Test
     void killsAProgramThatHangs(@TempDir Path directory) throws IOException {
         HangingProgram program = HangingProgram.withChild(directory.resolve("mount"));
-        ProgramRunner programs = new ChildProcessRunner(Map.of(), any -> Duration.ofSeconds(1));
+        ProgramRunner programs = new ChildProcessRunner(Map.of(), _ -> Duration.ofSeconds(1));
         String name = program.file().toString();
 
         assertThrows(ChildProcess.TimedOut.class, () -> programs.run(name));
         program.awaitEnd();
-        assertThrows(ChildProcess.TimedOut.class, () -> programs.show(List.of(name), line -> {}));
+        assertThrows(ChildProcess.TimedOut.class, () -> programs.show(List.of(name), _ -> {}));
         program.awaitEnd();
     }
 

@@ -25,7 +25,7 @@ class MachineTest {
     private final List<List<String>> calls = new ArrayList<>();
 
     private Machine machine() {
-        return new Machine(root, (command, variables) -> {
+        return new Machine(root, (command, _) -> {
             calls.add(command);
             return new ProgramRunner.Result(0, "", "");
         });
@@ -67,11 +67,11 @@ class MachineTest {
     @Test
     void thePasswordOfAUrlReachesCurlInAFileAndIsNotInTheFailure() {
         String url = "https://me:hunter2@files.invalid/a";
-        ProgramRunner curl = (command, variables) -> {
+        ProgramRunner curl = (command, _) -> {
             assertFalse(command.toString().contains("hunter2"));
             assertEquals(
                     "url = \"" + url + "\"\n",
-                    Files.readString(Path.of(command.get(command.size() - 1).substring("-K".length()))));
+                    Files.readString(Path.of(command.getLast().substring("-K".length()))));
             return new ProgramRunner.Result(22, "", "denied");
         };
         Downloader downloader = new Downloader(curl, Map.of(), () -> {

@@ -188,7 +188,7 @@ final class FirstGroupLife {
     private void captureSign() throws IOException {
         List<String> names = Awaitility.await("a sign of life")
                 .until(() -> new DirectoryStore(store).listAfter("@alive/etcd-1/", "", 1000), it -> !it.isEmpty());
-        String name = names.get(names.size() - 1);
+        String name = names.getLast();
         copy(store.resolve("@alive/etcd-1/" + name), "stored/signs/@alive/etcd-1/" + name);
         String[] parts = name.replace(".txt", "").split("_", -1);
         expect("sign", name, parts[0].replaceFirst("T(..)(..)", "T$1:$2:"), parts[2]);
@@ -235,7 +235,7 @@ final class FirstGroupLife {
 
         copy(path("stored/snapshots/etcd-1"), "stored/marked/etcd-1");
         SnapshotRepository marked = SnapshotRepository.of(new DirectoryStore(path("stored/marked")), "etcd-1");
-        Snapshot snapshot = marked.catalog().readable().get(0);
+        Snapshot snapshot = marked.catalog().readable().getFirst();
         ClusterId cluster = snapshot.id().cluster();
         SuspectSnapshotMarkers.markSuspect(
                 marked, new Identity(snapshot.provenance().member().orElseThrow(), cluster), Optional.empty());

@@ -31,7 +31,7 @@ public record Release(String version, String commit) {
                 .filter(it -> it.version.equals(name) || it.commit.equals(name))
                 .toList();
         assertEquals(1, found.size(), "the releases with the name " + name);
-        return found.get(0);
+        return found.getFirst();
     }
 
     public static List<Release> since(String name) {
@@ -41,12 +41,12 @@ public record Release(String version, String commit) {
 
     public static Release last() {
         List<Release> all = each();
-        return all.get(all.size() - 1);
+        return all.getLast();
     }
 
     /** A copy of its folder that has files in the place of links, because the program follows no link to its own files. */
     public Path files() {
-        return COPIES.computeIfAbsent(this, any -> assertDoesNotThrow(this::copyFolder));
+        return COPIES.computeIfAbsent(this, _ -> assertDoesNotThrow(this::copyFolder));
     }
 
     private Path copyFolder() throws IOException {

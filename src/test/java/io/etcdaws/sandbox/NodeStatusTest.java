@@ -20,7 +20,7 @@ class NodeStatusTest {
         assertEquals(
                 List.of("wait", "AWS does not answer"),
                 rounds.stream().map(ReportedRound::what).toList());
-        assertEquals(new ReportedRound(7, "a-rule", "wait", "young", "", false, false), rounds.get(0));
+        assertEquals(new ReportedRound(7, "a-rule", "wait", "young", "", false, false), rounds.getFirst());
         NodeStatus later = new Gson().fromJson(json.replace("NOW", "LATER"), NodeStatus.class);
         assertEquals(rounds, later.rounds());
     }

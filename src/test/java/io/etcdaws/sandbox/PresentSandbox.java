@@ -42,7 +42,7 @@ public final class PresentSandbox {
     private static boolean isAccepted(String line) {
         try {
             return SandboxAction.parse(line).isPresent();
-        } catch (SandboxException e) {
+        } catch (SandboxException _) {
             return false;
         }
     }

@@ -59,8 +59,8 @@ class SandboxTimelineTest {
     void reportsADecisionOnceWithItsRuleAndEvidence() {
         SandboxState state = waiting(EtcdState.RUNS, "wait for node 3 (2 s so far)");
         assertEquals(List.of("node 2 decided: wait for node 3 (2 s so far) (remove-dead-member)"), follow(state));
-        assertEquals("remove-dead-member", events.get(0).rule());
-        assertEquals(List.of("it is dead", "a fact"), events.get(0).evidence());
+        assertEquals("remove-dead-member", events.getFirst().rule());
+        assertEquals(List.of("it is dead", "a fact"), events.getFirst().evidence());
         assertEquals(List.of(), follow(waiting(EtcdState.RUNS, "wait for node 3 (7 s so far)")));
     }
 

@@ -38,7 +38,7 @@ class SandboxViewTest {
         assertEquals(
                 "Degraded: 2 of 3 voters healthy, none can fail",
                 shown.headline().text());
-        assertEquals("etcd on node 2 is frozen", shown.problems().get(0).text());
+        assertEquals("etcd on node 2 is frozen", shown.problems().getFirst().text());
         assertEquals("Now: node 2 decided to wait for node 3, because it is dead", shown.detail());
         assertEquals(
                 List.of("leader, healthy", "voter, does not answer", "voter, healthy"),
@@ -52,11 +52,11 @@ class SandboxViewTest {
         after(converged());
         PageView shown = after(group(down(1), down(2), down(3)));
         assertEquals("No quorum: etcd needs 2 of its 3 voters", shown.headline().text());
-        assertEquals("unknown role", shown.cards().get(0).role());
+        assertEquals("unknown role", shown.cards().getFirst().role());
         assertEquals(List.of(), shown.problems(), "their disks are intact");
         assertEquals(
                 "all instances with etcd's data are gone",
-                after(group()).problems().get(0).text());
+                after(group()).problems().getFirst().text());
     }
 
     @Test

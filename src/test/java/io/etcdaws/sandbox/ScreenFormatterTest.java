@@ -41,7 +41,7 @@ class ScreenFormatterTest {
 
     @Test
     void saysWhenTheQuorumCannotComeBack() {
-        assertTrue(ScreenFormatter.state(alone()).get(0).contains("1 of 3 voters healthy, QUORUM LOST FOR GOOD"));
+        assertTrue(ScreenFormatter.state(alone()).getFirst().contains("1 of 3 voters healthy, QUORUM LOST FOR GOOD"));
     }
 
     @Test
@@ -62,7 +62,7 @@ class ScreenFormatterTest {
                 .toArray(NodeState[]::new));
         List<String> lines = ScreenFormatter.full(state, List.of("an old line", "the last line"), rows, columns);
         assertTrue(lines.size() <= rows, () -> String.join("\n", lines));
-        assertTrue(lines.get(0).startsWith(nodes + " of 3 "), lines.get(0));
+        assertTrue(lines.getFirst().startsWith(nodes + " of 3 "), lines.getFirst());
         long shown = lines.stream().filter(line -> line.contains(" InService ")).count();
         assertEquals(Math.min(nodes, Math.max(0, rows - 2)), shown, () -> String.join("\n", lines));
         assertEquals(rows > nodes + 3, lines.contains("the last line"), () -> String.join("\n", lines));

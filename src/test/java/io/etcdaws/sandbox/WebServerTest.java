@@ -18,7 +18,7 @@ class WebServerTest {
     private final PageView view = new SandboxView(new RestoreProgress()).view(List.of());
     private final WritingClient client = new WritingClient(KIT.system(), List::of, false);
     private final WebServer server = new WebServer(
-            KIT.system(), after -> view, () -> SandboxState.EMPTY, new RestoreProgress(), client, commands::add);
+            KIT.system(), _ -> view, () -> SandboxState.EMPTY, new RestoreProgress(), client, commands::add);
     private final URI page = URI.create(server.serve("127.0.0.1"));
     private final RawHttp http = new RawHttp(page);
 

@@ -40,7 +40,7 @@ class WritingClientTest {
         });
         etcd.on(
                 "POST /v3/kv/range",
-                range -> ScriptedServer.json(
+                _ -> ScriptedServer.json(
                         200, "{\"kvs\": " + List.copyOf(written).subList(lost, 4) + "}"));
         client.start();
         await().until(() -> written.size() > 3);

@@ -110,7 +110,7 @@ public final class CallFaults {
             instances.set(instances.indexOf(one), mixed);
         }
         if (happens(awsPartial)) {
-            instances.removeIf(instance -> random.nextInt(2) != 0);
+            instances.removeIf(_ -> random.nextInt(2) != 0);
         }
         instances.replaceAll(this::report);
         return group.withInstances(instances);

@@ -261,7 +261,9 @@ record CoarseWorld(
     }
 
     private static Set<String> peerUrls(ClusterState cluster) {
-        return cluster.members().stream().map(it -> it.peerUrls().get(0).text()).collect(Collectors.toSet());
+        return cluster.members().stream()
+                .map(it -> it.peerUrls().getFirst().text())
+                .collect(Collectors.toSet());
     }
 
     /**

@@ -99,7 +99,7 @@ public final class DiskFaults {
             return;
         }
         long now = world.time.now();
-        List<Applied> seen = watched.computeIfAbsent(machine, any -> new ArrayList<>());
+        List<Applied> seen = watched.computeIfAbsent(machine, _ -> new ArrayList<>());
         seen.add(new Applied(
                 process.self(), Objects.requireNonNull(process.disk.committed).index(), now));
         if (seen.removeIf(it -> it.at < now - RECOVERED_AFTER)) {

@@ -284,7 +284,7 @@ final class Exploration {
     }
 
     private static InstanceSighting sighting(CoarseWorld world, Member member) {
-        PeerUrl url = member.peerUrls().get(0);
+        PeerUrl url = member.peerUrls().getFirst();
         CoarseNode behind = world.nodes().stream()
                 .filter(node -> node.url().equals(url))
                 .findFirst()

@@ -322,7 +322,7 @@ final class Faults {
         }
         survivor.etcdDisabledUntil = Math.min(world.time.now() + millis, world.plan.quietAt());
         others.forEach(machine -> machine.data = null);
-        others.get(0).givenUp = tag.map(ClusterTag::cluster);
+        others.getFirst().givenUp = tag.map(ClusterTag::cluster);
         machines.forEach(world::reboot);
     }
 

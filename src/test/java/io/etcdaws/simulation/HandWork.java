@@ -63,7 +63,7 @@ public final class HandWork {
             List<PeerUrl> local = List.of(PeerUrl.parse("http://localhost:2380"));
             ClusterState state = new PeersFileText(true, "default", Map.of("default", local), Launcher.TOKEN).initial();
             machine.data =
-                    new DataDisk(state.cluster(), state.members().get(0).id(), List.of(), world.etcd.root(state));
+                    new DataDisk(state.cluster(), state.members().getFirst().id(), List.of(), world.etcd.root(state));
             world.strays.add(state.cluster());
             world.disturbed();
             world.etcd.start(machine, "default");
@@ -89,7 +89,7 @@ public final class HandWork {
         return machine.configFile
                 .filter(file -> machine.hasData(
                         data -> data.cluster.equals(file.initial().cluster())))
-                .map(file -> new EtcdConfigFile(
+                .map(_ -> new EtcdConfigFile(
                         "/etc/etcd.yaml",
                         machine.etcd == null ? EtcdConfigFile.Source.STOPPED_PROCESS : EtcdConfigFile.Source.PROCESS,
                         true));

@@ -24,7 +24,7 @@ public final class Mutant {
     private final List<Function<SplittableRandom, Step>> faults = new ArrayList<>();
     private Set<Guard> alsoOff = Set.of();
     private Set<Option> options = Set.of();
-    private Predicate<Violation> expected = any -> true;
+    private Predicate<Violation> expected = _ -> true;
     private int nodes = 3;
     private long lastFault;
     private long lasting = 45_000;

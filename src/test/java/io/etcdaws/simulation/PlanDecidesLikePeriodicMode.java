@@ -70,16 +70,16 @@ final class PlanDecidesLikePeriodicMode extends Invariant {
         return Defaults.of(progress)
                 .with("process.actions.settled", false)
                 .with("history.waits.lost", hasFindings ? seen.history().waits().lost() : Map.of())
-                .with("files.dataDirectory.examination.flaw", examination.flaw().filter(any -> hasFindings))
+                .with("files.dataDirectory.examination.flaw", examination.flaw().filter(_ -> hasFindings))
                 .build();
     }
 
     private static Observation withoutProgress(Observation seen) {
         // A new process asks for the same proofs, so its first observation also shows who is unreached.
         Map<MemberId, MemberRecord> once = new HashMap<>(seen.history().members());
-        once.replaceAll((member, known) -> Samples.record(
+        once.replaceAll((_, known) -> Samples.record(
                 MemberRecord.Standing.STABLE,
-                known.unreachedSince().map(since -> seen.now()),
+                known.unreachedSince().map(_ -> seen.now()),
                 Optional.empty(),
                 known.sighting()
                         .map(it -> InstanceSighting.once(it.instance(), it.state(), it.inGroup(), it.lastRead()))));

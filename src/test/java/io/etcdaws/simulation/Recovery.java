@@ -251,7 +251,7 @@ public final class Recovery {
     }
 
     public boolean isIntactQuorumDown() {
-        return world.quiet && world.leader().isEmpty() && isQuorumIntact(machine -> true);
+        return world.quiet && world.leader().isEmpty() && isQuorumIntact(_ -> true);
     }
 
     /** Whether the group differs from its cluster in a way that only periodic mode repairs. */

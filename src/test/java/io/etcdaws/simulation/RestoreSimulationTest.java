@@ -98,7 +98,7 @@ final class RestoreSimulationTest {
                         12,
                         faults.isEmpty()
                                 ? "world +converged"
-                                : "world +" + faults.get(0).kind());
+                                : "world +" + faults.getFirst().kind());
     }
 
     private static void assertRestoresHold(int first, int count) {

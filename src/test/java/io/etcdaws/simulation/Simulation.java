@@ -197,7 +197,7 @@ public final class Simulation implements EtcdModel.Watcher {
 
     /** Runs a schedule and returns its violation, if any. */
     static Optional<Violation> run(Plan plan, VirtualActors actors) {
-        return run(plan, actors, new Coverage(), excuse -> {});
+        return run(plan, actors, new Coverage(), _ -> {});
     }
 
     /** Also tells each excuse that the schedule has needed, once. */
@@ -420,7 +420,7 @@ public final class Simulation implements EtcdModel.Watcher {
         }
         String name = "etcd-" + (named.size() + 1);
         List<PeerUrl> own = urls.getOrDefault(name, List.of());
-        named.put(own.get(0).host(), machine);
+        named.put(own.getFirst().host(), machine);
         machine.givenName = Optional.of(name);
         Entry root = etcd.root(new PeersFileText(true, name, urls, "operator").initial());
         machine.data = new DataDisk(root.state().cluster(), BootstrapIds.member(own, "operator"), List.of(), root);
@@ -450,7 +450,7 @@ public final class Simulation implements EtcdModel.Watcher {
     }
 
     private void startProgram(SimulatedInstance machine, Mode mode) {
-        Program program = new Program(this, machine, mode, seen -> {});
+        Program program = new Program(this, machine, mode, _ -> {});
         machine.programs.add(program);
         if (!program.alive()) {
             // The disk alone has refused the start, before any time has passed.
@@ -466,7 +466,7 @@ public final class Simulation implements EtcdModel.Watcher {
     public void startCommand(VirtualTime.Stoppable process, Callable<?> command) {
         time.as(process, () -> {
             CompletionStage<?> end = Threads.start("command", command).result();
-            end.whenComplete((result, failure) -> {
+            end.whenComplete((_, failure) -> {
                 if (failure != null && !(failure instanceof Fibers.Killed)) {
                     fail(new Violation("TheProgramNeverBreaks", failure + " at " + List.of(failure.getStackTrace())));
                 }
@@ -646,7 +646,7 @@ public final class Simulation implements EtcdModel.Watcher {
     public void exited(SimulatedEtcd process, int code, String why) {
         note(process.machine.id.value(), "its etcd ends with " + code + ": " + why);
         panicked |= code == 2;
-        process.machine.etcdError = Optional.of(why).filter(it -> code != 0);
+        process.machine.etcdError = Optional.of(why).filter(_ -> code != 0);
         startEtcdLater(process.machine);
         if (process.machine.inGroup) {
             disturbed(process);

@@ -109,7 +109,7 @@ public record StartFaults(Simulation world) {
                         data,
                         version,
                         "panic",
-                        setup.filter(Setup.BROKEN_PROGRAM::equals).map(it -> "panic"))
+                        setup.filter(Setup.BROKEN_PROGRAM::equals).map(_ -> "panic"))
                 : new TrialStartResult(TrialStartResult.Outcome.STARTS, version, "");
     }
 

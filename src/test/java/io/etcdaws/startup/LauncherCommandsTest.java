@@ -77,7 +77,7 @@ final class LauncherCommandsTest {
                 String last = HEAP.matcher(launch(command, "/dev/null"))
                         .results()
                         .map(it -> it.group(1))
-                        .reduce("none", (earlier, later) -> later);
+                        .reduce("none", (_, later) -> later);
                 assertEquals(String.valueOf(choice.heapMegabytes()), last, command);
             }
         }

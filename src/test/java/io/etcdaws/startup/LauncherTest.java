@@ -204,10 +204,12 @@ final class LauncherTest {
 
         assertTrue(launch("JVM_ARCHIVE=" + archive, "--launcher-archive")
                 .variables()
-                .get(0)
+                .getFirst()
                 .matches("--reuid=etcd .* --launcher-archive"));
-        assertFalse(
-                launch("JVM_ARCHIVE=" + archive, "--once").variables().get(0).contains(archive.toString()));
+        assertFalse(launch("JVM_ARCHIVE=" + archive, "--once")
+                .variables()
+                .getFirst()
+                .contains(archive.toString()));
     }
 
     @ParameterizedTest

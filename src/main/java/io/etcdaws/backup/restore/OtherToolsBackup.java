@@ -153,7 +153,7 @@ final class OtherToolsBackup {
         try {
             return !String.valueOf(file.getFileName()).matches(".*\\.part|\\p{XDigit}{16}\\.snap\\.db|db\\.tmp.*")
                     && SnapshotFile.isSnapshot(file);
-        } catch (IOException e) {
+        } catch (IOException _) {
             isComplete = false;
             return false;
         }
@@ -167,7 +167,7 @@ final class OtherToolsBackup {
         }
         try {
             return WalTail.of(database, log).requests().isEmpty() ? Optional.empty() : Optional.of(log);
-        } catch (IOException e) {
+        } catch (IOException _) {
             // The restore reads it again, and says how to do without it.
             return Optional.of(log);
         }

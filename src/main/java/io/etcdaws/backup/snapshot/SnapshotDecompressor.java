@@ -127,7 +127,7 @@ final class SnapshotDecompressor {
         try {
             byte[] content = new LzwDecompressor(new ByteArrayInputStream(head)).readNBytes(BboltMetaReader.META_BYTES);
             return BboltMetaReader.begins(content) || DELTA.begins(content);
-        } catch (IOException e) {
+        } catch (IOException _) {
             return false;
         }
     }

@@ -90,7 +90,7 @@ public record SnapshotFile(Path path, boolean hasChecksum, long size) {
         try (InputStream content = Files.newInputStream(file)) {
             SnapshotDecompressor.remove(file.toString(), content);
             return BboltMetaReader.newerMeta(file).isEmpty() || !lacksKeySpace(file);
-        } catch (Refused | EOFException | ZipException e) {
+        } catch (Refused | EOFException | ZipException _) {
             return false;
         }
     }
@@ -149,7 +149,7 @@ public record SnapshotFile(Path path, boolean hasChecksum, long size) {
     private static boolean lacksKeySpace(Path database) throws IOException {
         try (DatabaseFile file = new DatabaseFile(database)) {
             return !file.hasKeySpace();
-        } catch (DamagedSnapshotException e) {
+        } catch (DamagedSnapshotException _) {
             return false; // The check of the whole database reports it.
         }
     }

@@ -27,7 +27,7 @@ public final class UserPathCheck {
 
     static boolean isEncodable(String text) {
         try {
-            Path unused = Path.of(text.replace('\0', ' '));
+            Path _ = Path.of(text.replace('\0', ' '));
             return true;
         } catch (InvalidPathException _) {
             return false;

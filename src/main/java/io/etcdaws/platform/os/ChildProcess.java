@@ -81,7 +81,7 @@ public final class ChildProcess implements Closeable {
         grace = Duration.ZERO;
         try {
             Process guard = new ProcessBuilder("/bin/sh", "-c", GUARD, String.valueOf(process.pid())).start();
-            var unused = process.onExit().thenRun(guard::destroyForcibly);
+            var _ = process.onExit().thenRun(guard::destroyForcibly);
         } catch (IOException _) {
             // A container may have no shell. Its processes end with it.
         }

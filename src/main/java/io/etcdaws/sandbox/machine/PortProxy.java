@@ -50,7 +50,7 @@ final class PortProxy {
                     .run(host.system())
                     .toCompletableFuture();
         } else if (!etcdRuns && binding != null) {
-            var unused = binding.thenAccept(Tcp.ServerBinding::unbind);
+            var _ = binding.thenAccept(Tcp.ServerBinding::unbind);
             binding = null;
         }
     }

@@ -121,7 +121,7 @@ final class PeriodicAssembly implements JobRegistry.Reports {
                     periodic.status::problem,
                     blocking);
             CompletableFuture<RunResult> ended = new CompletableFuture<>();
-            var unused = ended.handle((how, failure) -> failure == null
+            var _ = ended.handle((how, failure) -> failure == null
                     ? result.complete(periodic.files.resultOf(how))
                     : result.completeExceptionally(failure));
             return PeriodicMode.create(parts, settings, ended);

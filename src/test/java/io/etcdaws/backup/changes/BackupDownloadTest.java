@@ -84,7 +84,7 @@ class BackupDownloadTest {
                 PointInTime.LATEST,
                 directory,
                 listener,
-                revisions -> {});
+                _ -> {});
 
         assertEquals(List.of(1L, 2L, 3L, 4L), begun);
     }

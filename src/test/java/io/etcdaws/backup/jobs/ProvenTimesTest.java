@@ -69,14 +69,14 @@ class ProvenTimesTest {
     }
 
     private PointInTime prove(Instant time) throws IOException, RevisionAtTimeFinder.Unproven {
-        Optional<Confirmed> serving = Optional.of(cluster.etcd.confirmed()).filter(it -> serves);
+        Optional<Confirmed> serving = Optional.of(cluster.etcd.confirmed()).filter(_ -> serves);
         return new RevisionAtTimeFinder(
                         cluster.snapshots,
                         cluster.snapshots.catalog().readable(),
                         cluster.clock.instant(),
                         serving,
                         true)
-                .prove(time, Duration.ZERO, line -> {});
+                .prove(time, Duration.ZERO, _ -> {});
     }
 
     private void assertProven(Instant... times) throws IOException, RevisionAtTimeFinder.Unproven {
@@ -101,7 +101,7 @@ class ProvenTimesTest {
         return cluster.snapshots
                 .writer()
                 .saveFrom(
-                        () -> cluster.etcd.snapshot().timed(Optional.of(now).filter(it -> withQuorum), now),
+                        () -> cluster.etcd.snapshot().timed(Optional.of(now).filter(_ -> withQuorum), now),
                         ofStore,
                         ofStore)
                 .orElseThrow();
@@ -150,14 +150,14 @@ class ProvenTimesTest {
     void refusesATimeWhoseChangesTheStoreRefusesUntilItHasTakenThem() throws Exception {
         write(10);
         idle(6);
-        cluster.store.create = name -> {
+        cluster.store.create = _ -> {
             throw new IOException("the bucket is down");
         };
         Instant refused = write(10);
         write(10);
         assertRefused(refused, "no later change is recorded.*--revision 11");
 
-        cluster.store.create = name -> {};
+        cluster.store.create = _ -> {};
         idle(10);
         assertAllProven();
     }

@@ -56,13 +56,13 @@ class RecordChangesJobTest {
     }
 
     private void failUploads() {
-        cluster.store.create = name -> {
+        cluster.store.create = _ -> {
             throw new IOException("the bucket is down");
         };
     }
 
     private void allowUploads() {
-        cluster.store.create = name -> {};
+        cluster.store.create = _ -> {};
     }
 
     private List<Integer> ranksAfter(long revision) throws IOException {
@@ -241,7 +241,7 @@ class RecordChangesJobTest {
 
         assertEquals(
                 "reading that many would slow etcd down",
-                cluster.files.reasonOf(cluster.saved().get(0)));
+                cluster.files.reasonOf(cluster.saved().getFirst()));
         assertEquals(List.of(1L, far), cluster.snapshotRevisions());
     }
 
@@ -253,7 +253,7 @@ class RecordChangesJobTest {
         cluster.start("a");
         cluster.idle(5);
 
-        assertEquals(gap, cluster.saved().get(0).gap());
+        assertEquals(gap, cluster.saved().getFirst().gap());
         assertRestorable(last);
     }
 
@@ -391,7 +391,7 @@ class RecordChangesJobTest {
 
     @Test
     void anExtraSnapshotDoesNotReadTheDatabaseWhileTheStoreIsDownAndFollowsSoonAfter() throws IOException {
-        cluster.store.tryToWrite = any -> {
+        cluster.store.tryToWrite = _ -> {
             throw new IOException("503");
         };
         long far = etcd.write(100_001);
@@ -400,7 +400,7 @@ class RecordChangesJobTest {
         cluster.idle(130);
         assertEquals(0, etcd.snapshotsBegun);
 
-        cluster.store.tryToWrite = any -> {};
+        cluster.store.tryToWrite = _ -> {};
         cluster.idle(8);
 
         assertEquals(List.of(1L, far), cluster.snapshotRevisions());
@@ -484,7 +484,7 @@ class RecordChangesJobTest {
 
     private void assertRestorable(long revision) throws IOException {
         List<Long> snapshots = cluster.snapshotRevisions();
-        assertEquals(revision, cluster.restorableFrom(snapshots.get(snapshots.size() - 1)));
+        assertEquals(revision, cluster.restorableFrom(snapshots.getLast()));
     }
 
     @ParameterizedTest
@@ -580,7 +580,7 @@ class RecordChangesJobTest {
         cluster.run(Duration.ofMillis(100), 1);
         CountDownLatch hangs = new CountDownLatch(1);
         CompletableFuture<Boolean> isBack = new CompletableFuture<>();
-        cluster.store.create = name -> {
+        cluster.store.create = _ -> {
             hangs.countDown();
             isBack.join();
         };

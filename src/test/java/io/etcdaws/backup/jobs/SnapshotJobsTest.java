@@ -137,7 +137,7 @@ class SnapshotJobsTest {
         rounds(120, Duration.ofMinutes(1));
         clockAhead = Duration.ofHours(-1);
         storeAhead = clockAhead;
-        store.create = name -> {
+        store.create = _ -> {
             throw new IOException("the disk is full");
         };
 
@@ -181,7 +181,7 @@ class SnapshotJobsTest {
     @Test
     void testsAStoreThatIsDownEveryFiveSecondsWithoutReadingTheDatabase() throws IOException {
         List<Instant> tests = new ArrayList<>();
-        store.tryToWrite = any -> {
+        store.tryToWrite = _ -> {
             tests.add(now);
             throw new IOException("503");
         };
@@ -189,14 +189,14 @@ class SnapshotJobsTest {
         assertEquals(List.of(40, 0), List.of(tests.size(), streams));
         assertEquals(1, store.listings, "one look for expired snapshots");
 
-        store.tryToWrite = any -> {};
+        store.tryToWrite = _ -> {};
         round();
         assertEquals(1, snapshots.list().size());
     }
 
     @Test
     void readsTheDatabaseLessOftenIfOnlyTheUploadsFail() {
-        store.create = name -> {
+        store.create = _ -> {
             throw new IOException("the disk is full");
         };
         rounds(60, Duration.ofSeconds(1));
@@ -355,7 +355,7 @@ class SnapshotJobsTest {
 
     @Test
     void backupsAreGoodAlsoIfTheStoreRefusesToDelete() throws IOException {
-        store.delete = name -> {
+        store.delete = _ -> {
             throw new IOException("s3:DeleteObject was denied");
         };
         for (int day = 0; day < 15; day++) {
@@ -393,7 +393,7 @@ class SnapshotJobsTest {
         assertEquals(1, snapshots.list().size());
 
         Snapshot repaired = snapshots.find(snapshots.list().get(0)).orElseThrow();
-        snapshots.drillNotes().drill(repaired, (in, snapshot, seen) -> "another node could restore it", observation());
+        snapshots.drillNotes().drill(repaired, (_, _, _) -> "another node could restore it", observation());
         now = now.plus(Duration.ofMinutes(30));
         round();
         assertEquals(List.of(), jobs.kinds());
@@ -402,7 +402,7 @@ class SnapshotJobsTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void aSkippedDrillIsAConditionAtOnceOrIfItMayPassTheSecondTime(boolean mayPass) throws Exception {
-        jobs.drill = (in, snapshot, seen) -> {
+        jobs.drill = (_, _, _) -> {
             throw mayPass ? new RestoreDrill.NotCompared("compacted", Fix.NONE) : new RestoreDrill.Skipped("no room");
         };
         jobs.reload();
@@ -413,10 +413,7 @@ class SnapshotJobsTest {
 
         snapshots
                 .drillNotes()
-                .drill(
-                        snapshots.catalog().readable().get(0),
-                        (in, snapshot, seen) -> "another node has room",
-                        observation());
+                .drill(snapshots.catalog().readable().getFirst(), (_, _, _) -> "another node has room", observation());
         rounds(2, Duration.ofHours(1));
         assertEquals(List.of(), jobs.kinds());
     }
@@ -425,7 +422,7 @@ class SnapshotJobsTest {
     void aLaterDrillThatCouldNotRunIsRepeatedAfterAMinute() throws IOException {
         round();
         AtomicBoolean works = new AtomicBoolean();
-        jobs.drill = (in, snapshot, seen) -> {
+        jobs.drill = (_, _, _) -> {
             if (!works.get()) {
                 throw new RestoreDrill.Skipped("no etcdutl");
             }
@@ -448,12 +445,12 @@ class SnapshotJobsTest {
     @Test
     void aRepeatedDrillNotesItsOwnTime() throws IOException, RestoreDrill.Skipped {
         round();
-        Snapshot saved = snapshots.catalog().readable().get(0);
+        Snapshot saved = snapshots.catalog().readable().getFirst();
         Files.writeString(directory.resolve("etcd/" + saved.id() + ".drilled"), "by an earlier release\n");
         assertEquals(saved.takenAt(), snapshots.drillNotes().drilledAt(saved.id()));
         Instant before = Instant.now().minusSeconds(1);
 
-        snapshots.drillNotes().drill(saved, (in, snapshot, seen) -> "good", observation());
+        snapshots.drillNotes().drill(saved, (_, _, _) -> "good", observation());
 
         assertTrue(snapshots.drillNotes().drilledAt(saved.id()).isAfter(before));
     }
@@ -464,7 +461,7 @@ class SnapshotJobsTest {
         Snapshot saved = snapshots.find(snapshots.list().get(0)).orElseThrow();
         List<String> written = new ArrayList<>();
         store.create = written::add;
-        RestoreDrill cancelled = (in, snapshot, seen) -> {
+        RestoreDrill cancelled = (_, _, _) -> {
             Thread.currentThread().interrupt();
             throw new CancellationException();
         };
@@ -498,7 +495,7 @@ class SnapshotJobsTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void aFaultOfThisMachineSkipsTheDrillAndMarksNoSnapshot(boolean expected) throws IOException {
-        jobs.drill = (in, snapshot, seen) -> {
+        jobs.drill = (_, _, _) -> {
             if (expected) {
                 throw new IOException("Cannot run program etcdutl: Failed to exec spawn helper");
             }
@@ -518,7 +515,7 @@ class SnapshotJobsTest {
             Instant at = now.minus(Duration.ofDays(7L * week));
             snapshots.writer().saveFrom(() -> member(), at, at);
         }
-        store.create = name -> {
+        store.create = _ -> {
             if (snapshots.list().size() >= capacity) {
                 throw new IOException("No space left on device");
             }
@@ -641,7 +638,7 @@ class SnapshotJobsTest {
         jobs.reload();
         round();
 
-        String listed = snapshots.catalog().readable().get(0).summary();
+        String listed = snapshots.catalog().readable().getFirst().summary();
         assertTrue(
                 listed.startsWith("c1/2026-01-01T000000Z  revision 42 at least, taken at 2026-01-01T12:10:00Z"),
                 listed);

@@ -91,7 +91,7 @@ class NamespaceUndoTest {
 
     private NamespaceDifference find(Optional<Long> revision) throws IOException, CommandFailedException {
         return NamespaceDifference.find(
-                SHOP, revision, new KeysAtRevision.Reader(etcd, Optional.empty(), SHOP, scratch, line -> {}));
+                SHOP, revision, new KeysAtRevision.Reader(etcd, Optional.empty(), SHOP, scratch, _ -> {}));
     }
 
     /** The garbage collector deletes the probes whose role begins like this. */
@@ -173,9 +173,9 @@ class NamespaceUndoTest {
                         ObjectSkipReason.ADDRESS_TAKEN),
                 plan.omissions().stream()
                         .collect(Collectors.toMap(it -> it.key().name(), NamespaceObjectSelection.Omission::obstacle)));
-        assertTrue(plan.warnings().get(0).contains("its volume disk was deleted"));
+        assertTrue(plan.warnings().getFirst().contains("its volume disk was deleted"));
         put("persistentvolumes/disk", "", "'claimRef':{'uid':'new'}");
-        assertTrue(find().plan().warnings().get(0).contains("belongs to another claim"));
+        assertTrue(find().plan().warnings().getFirst().contains("belongs to another claim"));
     }
 
     @ParameterizedTest
@@ -325,7 +325,7 @@ class NamespaceUndoTest {
     }
 
     private NamespaceUndo.Result undoWhile(Runnable eachPause) throws IOException, CommandFailedException {
-        return apply(new NamespaceUndo(find(), etcd, line -> {}), time -> eachPause.run());
+        return apply(new NamespaceUndo(find(), etcd, _ -> {}), _ -> eachPause.run());
     }
 
     /** Runs an action in place of each pause. */
@@ -390,7 +390,7 @@ class NamespaceUndoTest {
         List<String> progress = new ArrayList<>();
         NamespaceUndo undo = new NamespaceUndo(find(), etcd, progress::add);
         Consumer<Duration> renewLease =
-                time -> put("leases/kube-system/kube-controller-manager", "", "'leaseDurationSeconds':15");
+                _ -> put("leases/kube-system/kube-controller-manager", "", "'leaseDurationSeconds':15");
 
         String refusal = String.valueOf(assertThrows(CommandFailedException.class, () -> apply(undo, renewLease))
                 .getMessage());
@@ -422,7 +422,7 @@ class NamespaceUndoTest {
         List<Duration> beforeWrites = new ArrayList<>();
 
         NamespaceDifference difference = find();
-        apply(new NamespaceUndo(difference, etcd, line -> {}), time -> {
+        apply(new NamespaceUndo(difference, etcd, _ -> {}), time -> {
             if (etcd.revision() == unwritten) {
                 beforeWrites.add(time);
             }
@@ -430,7 +430,8 @@ class NamespaceUndoTest {
 
         assertEquals(List.of(GarbageCollectorState.NOT_ASKED_WARNING), difference.warningsOfPlan());
         Instant firstWrite = Instant.now().plus(beforeWrites.stream().reduce(Duration.ZERO, Duration::plus));
-        assertTrue(!beforeWrites.get(0).isZero() && firstWrite.isAfter(start.plusSeconds(28)), beforeWrites::toString);
+        assertTrue(
+                !beforeWrites.getFirst().isZero() && firstWrite.isAfter(start.plusSeconds(28)), beforeWrites::toString);
     }
 
     @Test
@@ -461,7 +462,7 @@ class NamespaceUndoTest {
 
         assertEquals(before, find().past().revision());
         assertEquals(List.of(), find().warnings());
-        assertTrue(find(Optional.of(before + 1)).warnings().get(0).endsWith("--revision " + before + " --dry-run"));
+        assertTrue(find(Optional.of(before + 1)).warnings().getFirst().endsWith("--revision " + before + " --dry-run"));
     }
 
     @Test
@@ -471,7 +472,7 @@ class NamespaceUndoTest {
         etcd.compacted = etcd.revision();
         deleteNamespace();
 
-        assertTrue(find().warnings().get(0).contains("would stay away"));
+        assertTrue(find().warnings().getFirst().contains("would stay away"));
     }
 
     @Test
@@ -494,7 +495,7 @@ class NamespaceUndoTest {
         long before = etcd.revision();
         put(OWN, MARK, "");
         put(OWN, MARK, "");
-        IntStream.range(0, 11_000).forEach(any -> etcd.put("/other", ""));
+        IntStream.range(0, 11_000).forEach(_ -> etcd.put("/other", ""));
         deleteNamespace();
 
         assertEquals(before, find().past().revision());

@@ -48,7 +48,7 @@ class WatchReaderTest {
     WatchReaderTest() {
         etcd.revisionsPerAnswer = 1;
         etcd.leaseOfRevision = revision -> revision;
-        etcd.timeToLiveWithoutLogin = lease -> asked.computeIfAbsent(lease, any -> new CompletableFuture<>());
+        etcd.timeToLiveWithoutLogin = lease -> asked.computeIfAbsent(lease, _ -> new CompletableFuture<>());
         etcd.timeToLive = () -> OptionalLong.of(blockingRequests.incrementAndGet());
     }
 
@@ -138,7 +138,7 @@ class WatchReaderTest {
             assertEquals(List.of("2=0", "put 2", "3=0", "put 3", "4=0", "put 4"), recorded(reader, leaderless));
 
             asked.clear();
-            etcd.leaseOfRevision = revision -> 0;
+            etcd.leaseOfRevision = _ -> 0;
             long last = etcd.write(1);
             awaitRequests(2);
             LongStream.of(3, 4).forEach(this::answer);

@@ -24,7 +24,7 @@ public record Advised(RestoreRequest request, Optional<InstanceId> on) {
 
     /** The one with which the message ends. */
     public static Optional<Advised> lastIn(Problem problem) {
-        return allIn(problem).stream().reduce((earlier, later) -> later);
+        return allIn(problem).stream().reduce((_, later) -> later);
     }
 
     public static RestoreRequest by(CommandFailedException failure) {

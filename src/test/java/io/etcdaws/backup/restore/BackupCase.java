@@ -152,8 +152,7 @@ enum BackupCase {
             case NEWEST_IS_SUSPECT -> Files.createFile(store.resolve("etcd/c1/suspect-2026-01-01T122000Z.txt"));
             case CHANGES_FROM_26_ARE_DAMAGED ->
                 Files.writeString(store.resolve("@changes/etcd/c1/" + fileFrom(Samples.CLUSTER, 26, false)), "damaged");
-            case CHANGES_FROM_21_ARE_MISSING ->
-                changes.delete(List.of(fileFrom(Samples.CLUSTER, 21, false)), any -> {});
+            case CHANGES_FROM_21_ARE_MISSING -> changes.delete(List.of(fileFrom(Samples.CLUSTER, 21, false)), _ -> {});
             case CHANGES_FROM_26_ARE_A_GAP -> gap(store, 26);
             case CHANGES_FROM_23_ARE_SUSPECT ->
                 changes.markSuspect(fileFrom(Samples.CLUSTER, 26, false).from(23));
@@ -214,7 +213,7 @@ enum BackupCase {
     /** The store must not remember the file that the gap replaces. */
     private static void gap(Path store, long first) throws IOException {
         ChangeFileDirectory changes = changesOf(store, Samples.CLUSTER);
-        changes.delete(List.of(fileFrom(Samples.CLUSTER, first, false)), any -> {});
+        changes.delete(List.of(fileFrom(Samples.CLUSTER, first, false)), _ -> {});
         Files.delete(store.resolve("@recent/changes/etcd/c1"));
         changes.writeGap(fileFrom(Samples.CLUSTER, first, true), "etcd had compacted them");
     }
@@ -234,7 +233,7 @@ enum BackupCase {
                 "3.6.7",
                 Stream.of(Samples.A, Samples.B, Samples.C)
                         .map(it -> new Snapshot.SnapshotMember(
-                                it.name(), it.peerUrls().get(0).text()))
+                                it.name(), it.peerUrls().getFirst().text()))
                         .toList(),
                 beforeRestore,
                 this == BOTH_ARE_UNCONFIRMED_AND_NEWEST_HAD_OTHER_KEYS
@@ -280,7 +279,7 @@ enum BackupCase {
         return (SnapshotStore) Proxy.newProxyInstance(
                 BackupCase.class.getClassLoader(),
                 new Class<?>[] {SnapshotStore.class},
-                (proxy, method, arguments) -> switch (method.getName()) {
+                (_, method, _) -> switch (method.getName()) {
                     case "toString" -> "s3://down";
                     case "versions" -> Optional.empty();
                     case "pageSize" -> 1000;

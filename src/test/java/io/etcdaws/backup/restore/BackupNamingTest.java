@@ -107,7 +107,7 @@ class BackupNamingTest {
 
         @Override
         public Optional<SnapshotRepository> snapshotsForSaving(Observation seen) {
-            return snapshots.filter(any -> isNew);
+            return snapshots.filter(_ -> isNew);
         }
 
         @Override
@@ -287,7 +287,7 @@ class BackupNamingTest {
                         bucket.requests.size() < 100
                                 ? Answer.xml(AgedBucket.element("ListBucketResult", page))
                                 : Answer.error(400, "AskedAgainAndAgain"))
-                .filter(any -> request.contains("versions"));
+                .filter(_ -> request.contains("versions"));
 
         assertEnds(Way.LATEST, ExitCode.DONE, "cannot list old versions");
     }

@@ -52,7 +52,7 @@ public record ChosenData(DataStateVersion version, Map<String, String> keys, Lis
     public static Map<String, String> keysIn(Path file) throws IOException {
         Map<String, String> keys = new TreeMap<>();
         try (DatabaseFile database = new DatabaseFile(file)) {
-            database.visit("key", (revision, stored) -> {
+            database.visit("key", (_, stored) -> {
                 apply(KeyChange.read(ProtobufReader.of(stored)), keys);
                 return true;
             });
@@ -63,6 +63,6 @@ public record ChosenData(DataStateVersion version, Map<String, String> keys, Lis
     private static void apply(KeyChange change, Map<String, String> keys) {
         keys.compute(
                 change.key().utf8String(),
-                (key, before) -> change.isDeletion() ? null : change.value().utf8String());
+                (_, _) -> change.isDeletion() ? null : change.value().utf8String());
     }
 }

@@ -34,7 +34,7 @@ class ConcurrentRestoresTest extends RestoreFixture {
     void doesNotWriteTheTagOfALostClusterBackOverThatOfAnotherRestore() throws Exception {
         restore("latest", false);
 
-        assertTrue(fake.written.get(0).startsWith("restoring "), fake.written.toString());
+        assertTrue(fake.written.getFirst().startsWith("restoring "), fake.written.toString());
     }
 
     @Test

@@ -106,7 +106,7 @@ class FailingCallsTest {
     static List<String> wrongResults(
             Path directory, ActorSystem<?> system, String command, String situation, String right) throws Exception {
         try (FailingRun run = new FailingRun(directory, system, Situation.valueOf(situation))) {
-            OutsideCalls working = new OutsideCalls(any -> false);
+            OutsideCalls working = new OutsideCalls(_ -> false);
             assertEquals(right, run.resultOf(Command.valueOf(command), working), run::said);
             assertTrue(working.made().size() > 10, "too few calls were seen: " + working.made());
 
@@ -137,7 +137,7 @@ class FailingCallsTest {
             assertEquals(
                     Optional.of(BackupCase.idOf(10) + ": the keys differ"),
                     run.snapshots().drillNotes().failedDrill());
-            assertEquals(FailingRun.VERIFIED, run.resultOf(Command.VERIFY, new OutsideCalls(any -> false)));
+            assertEquals(FailingRun.VERIFIED, run.resultOf(Command.VERIFY, new OutsideCalls(_ -> false)));
         }
     }
 
@@ -155,7 +155,7 @@ class FailingCallsTest {
                 CommandFailedException.class, () -> node.restore(RestoreRequest.LATEST, new OutsideCalls(copies)));
         assertTrue(refusal.problem().text().contains("cannot fetch the recorded changes"), refusal::toString);
 
-        node.restore(Advised.by(refusal), new OutsideCalls(copies.and(any -> faultLasts)));
+        node.restore(Advised.by(refusal), new OutsideCalls(copies.and(_ -> faultLasts)));
         node.assertServes(revision);
     }
 }

@@ -74,9 +74,7 @@ final class FailingNode extends NodeWithKeys implements RestorePortsProvider {
 
     private static SnapshotStore announcing(SnapshotStore store) {
         return (SnapshotStore) Proxy.newProxyInstance(
-                FailingNode.class.getClassLoader(),
-                new Class<?>[] {SnapshotStore.class},
-                (proxy, method, arguments) -> {
+                FailingNode.class.getClassLoader(), new Class<?>[] {SnapshotStore.class}, (_, method, arguments) -> {
                     String names = Arrays.stream(arguments == null ? new Object[0] : arguments)
                             .filter(String.class::isInstance)
                             .limit(2)
@@ -218,7 +216,7 @@ final class FailingNode extends NodeWithKeys implements RestorePortsProvider {
     }
 
     static ChangeReplayer replayWith(EtcdSnapshotTool tool) {
-        return new ChangeReplayer(tool, (directory, lastEntry, expected, hash) -> {
+        return new ChangeReplayer(tool, (directory, _, _, hash) -> {
             OutsideCalls.make("etcd replay");
             return ToolsModel.applyLog(directory, hash.map(RecordedKeyHash::revision));
         });

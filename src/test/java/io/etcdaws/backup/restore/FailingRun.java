@@ -139,7 +139,7 @@ final class FailingRun implements AutoCloseable {
     private static void deleteChangesAfter(long revision, SnapshotRepository files) throws IOException {
         ChangeFileDirectory changes = files.changesOf(Samples.CLUSTER);
         changes.visitAfter(revision, file -> {
-            changes.delete(List.of(file), any -> {});
+            changes.delete(List.of(file), _ -> {});
             return true;
         });
     }
@@ -165,7 +165,7 @@ final class FailingRun implements AutoCloseable {
             said = node.said;
         } catch (CommandFailedException | IOException | RestoreDrill.Skipped e) {
             said = node.said + e.getMessage();
-        } catch (FakePorts.Killed e) {
+        } catch (FakePorts.Killed _) {
             said = node.said;
             return said.replaceFirst("(?s).*?Data to restore: [^(]*\\((revision \\d+).*", "$1");
         }
@@ -231,7 +231,7 @@ final class FailingRun implements AutoCloseable {
     private SnapshotStore store() {
         SnapshotStore files = new DirectoryStore(location);
         return (SnapshotStore) Proxy.newProxyInstance(
-                getClass().getClassLoader(), new Class<?>[] {SnapshotStore.class}, (proxy, method, arguments) -> {
+                getClass().getClassLoader(), new Class<?>[] {SnapshotStore.class}, (_, method, arguments) -> {
                     try {
                         return switch (method.getName()) {
                             case "tryToWrite" -> NOW;
@@ -268,12 +268,11 @@ final class FailingRun implements AutoCloseable {
     /** One look of the job, when the countdown has ended. */
     private static boolean recover(FailingNode node) throws Exception {
         MonotonicClock clock = HandClock.reading(() -> monotonic(NOW));
-        LazySnapshotStore store = new LazySnapshotStore(seen -> node.store);
+        LazySnapshotStore store = new LazySnapshotStore(_ -> node.store);
         BackupJobDependencies dependencies = JobBench.answering(
                 BackupJobDependencies.class,
                 Map.of("settings", () -> SETTINGS, "clock", () -> clock, "wallClock", () -> NOW, "store", () -> store));
-        AutomaticRecoveryJob job =
-                new AutomaticRecoveryJob(dependencies, () -> node, (seen, intervention, outcome) -> {}, () -> {});
+        AutomaticRecoveryJob job = new AutomaticRecoveryJob(dependencies, () -> node, (_, _, _) -> {}, () -> {});
         MonotonicTime end = monotonic(NOW).minus(Duration.ofSeconds(30));
         AutomaticRecoveryJob.State due = new AutomaticRecoveryJob.State(
                 TerminatedInstances.NONE,

@@ -200,12 +200,12 @@ class FakePorts
 
     @Override
     public Map<HostAddress, PeerState> probe(Set<HostAddress> addresses) {
-        return addresses.stream().collect(Collectors.toMap(address -> address, address -> new PeerState.NotServing()));
+        return addresses.stream().collect(Collectors.toMap(address -> address, _ -> new PeerState.NotServing()));
     }
 
     @Override
     public SnapshotConfirmer confirmer(Observation observation) {
-        return any -> SnapshotConfirmation.ALONE;
+        return _ -> SnapshotConfirmation.ALONE;
     }
 
     @Override
@@ -221,7 +221,7 @@ class FakePorts
 
     @Override
     public Optional<URI> configuredLocation() {
-        return snapshots.map(any -> URI.create("s3://bucket"));
+        return snapshots.map(_ -> URI.create("s3://bucket"));
     }
 
     @Override
@@ -239,7 +239,7 @@ class FakePorts
         long hash = hashAfterReplay.orElseThrow(() -> new IOException("this fake has no etcd"));
         return new ChangeReplayer(
                 tool,
-                (directory, lastEntry, expected, recorded) ->
+                (_, _, expected, _) ->
                         new ChangeReplayer.Applied(expected, Optional.of(new KeysHash(expected, -1, hash))));
     }
 

@@ -45,7 +45,7 @@ class FirstRevisionTest {
         NodeWithKeys node = new NodeWithKeys(directory, false, BackupCase.INTACT.create(directory.resolve("store"))) {
             @Override
             public Optional<SnapshotRepository> snapshotsForSaving(Observation seen) {
-                return Optional.of(SnapshotRepository.of(present, "etcd")).filter(any -> written.isEmpty());
+                return Optional.of(SnapshotRepository.of(present, "etcd")).filter(_ -> written.isEmpty());
             }
         };
         node.restore(RestoreRequest.of("c1/2026-01-01T122000Z").with(RestoreOption.ACCEPT_LOSS), "");

@@ -164,8 +164,7 @@ enum GroupCase {
             public ChangeReplayer replay(EtcdSnapshotTool tool) {
                 return new ChangeReplayer(
                         tool,
-                        (directory, lastEntry, expected, hash) ->
-                                ToolsModel.applyLog(directory, hash.map(RecordedKeyHash::revision)));
+                        (directory, _, _, hash) -> ToolsModel.applyLog(directory, hash.map(RecordedKeyHash::revision)));
             }
         }.ports();
     }

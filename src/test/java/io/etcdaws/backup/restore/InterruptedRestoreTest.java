@@ -189,7 +189,7 @@ class InterruptedRestoreTest extends RestoreFixture {
                 restore("latest", false);
                 killed = false;
                 assertTrue(call > 1, "no run was interrupted");
-            } catch (FakePorts.Killed e) {
+            } catch (FakePorts.Killed _) {
                 replace = fake.tag.startsWith(FakePorts.RESTORED);
                 restore("latest", false);
             }
@@ -222,7 +222,7 @@ class InterruptedRestoreTest extends RestoreFixture {
             fake.whileTagging = () -> said.add(restore.interrupt(plan));
 
             assertThrows(CommandFailedException.class, () -> restore.apply(plan));
-            assertTrue(said.get(0).startsWith("Interrupted before AWS confirmed"), said::toString);
+            assertTrue(said.getFirst().startsWith("Interrupted before AWS confirmed"), said::toString);
         }
         assertEquals("old", inPlace());
     }

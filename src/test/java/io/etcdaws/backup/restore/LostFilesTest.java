@@ -132,7 +132,7 @@ class LostFilesTest {
                 .matcher(said)
                 .results()
                 .map(it -> Instant.parse(it.group(1)))
-                .reduce((earlier, later) -> later);
+                .reduce((_, later) -> later);
     }
 
     @Test

@@ -119,7 +119,7 @@ class LostRecordTest {
         damage.apply(node.directory.resolve("restoring"));
         Path old = new SetAsideDatabases(node.directory)
                 .list()
-                .get(0)
+                .getFirst()
                 .resolve("../..")
                 .normalize();
         new MemberFiles(old).write(new DatabaseImage(BackupCase.keysAt(36), 0));

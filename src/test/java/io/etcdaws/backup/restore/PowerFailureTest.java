@@ -155,7 +155,7 @@ class PowerFailureTest {
             }
         }
         node.assertServes(command.revision);
-        Path old = new SetAsideDatabases(node.directory).list().get(0);
+        Path old = new SetAsideDatabases(node.directory).list().getFirst();
         assertEquals(
                 Math.max(35, command.revision),
                 DatabaseImage.of(Files.readAllBytes(old)).keys().revision());

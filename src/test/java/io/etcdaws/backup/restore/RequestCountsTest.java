@@ -175,11 +175,11 @@ class RequestCountsTest {
     /** The retention shrinks from a day to an hour. */
     private void prune(AgedBucket bucket) throws IOException {
         new BackupPruning(SnapshotRepository.of(storeOf(bucket), "etcd"), Duration.ofHours(1), END)
-                .delete(id -> {}, deleted::add);
+                .delete(_ -> {}, deleted::add);
     }
 
     private void assertOldestFirst(AgedBucket bucket, int files) {
-        assertEquals(files, deleted.get(0).files());
+        assertEquals(files, deleted.getFirst().files());
         assertEquals(files, bucket.pruned.size());
         assertEquals(bucket.pruned.stream().sorted().toList(), bucket.pruned);
     }

@@ -49,7 +49,7 @@ class RestoreExecutorTest extends RestoreFixture {
         restore(snapshot.toString(), false);
 
         assertEquals("restored", inPlace());
-        assertEquals("old", contentOf(setAside().get(0)));
+        assertEquals("old", contentOf(setAside().getFirst()));
         assertFalse(Files.exists(data.resolve("restoring")), "nothing else is left behind");
         assertTrue(fake.tag.matches(FakePorts.RESTORED + " replaces [0-9a-f]+ c1"), fake.tag);
         String command = Files.readString(directory.resolve("restored"));
@@ -327,7 +327,7 @@ class RestoreExecutorTest extends RestoreFixture {
     @Test
     void aFileClaimsNoTimeAndAMissingOneMayBeAMistypedLatest() throws Exception {
         try (RestoreExecutor restore = executorOf("file://" + snapshot)) {
-            assertTrue(restore.plan().lines().get(0).endsWith("(revision 7, time unknown)"));
+            assertTrue(restore.plan().lines().getFirst().endsWith("(revision 7, time unknown)"));
         }
         assertTrue(refusalOf("lastest").contains("write latest"));
     }

@@ -151,7 +151,7 @@ class RestoreRequestsTest {
     /** The listings are S3's requests, and the files come from memory. */
     private SnapshotStore withFiles(SnapshotStore s3) {
         return (SnapshotStore) Proxy.newProxyInstance(
-                getClass().getClassLoader(), new Class<?>[] {SnapshotStore.class}, (proxy, method, arguments) -> {
+                getClass().getClassLoader(), new Class<?>[] {SnapshotStore.class}, (_, method, arguments) -> {
                     try {
                         return method.getName().equals("open")
                                 ? open((String) arguments[0])

@@ -115,7 +115,7 @@ class RestoreSelectionTableTest {
         backup = next;
         followed.clear();
         Path location = directory.resolve("stores").resolve(backup.name());
-        store = Optional.of(backup.create(location)).filter(any -> backup != BackupCase.NO_LOCATION);
+        store = Optional.of(backup.create(location)).filter(_ -> backup != BackupCase.NO_LOCATION);
         names.clear();
         names.put("file://" + location + "/etcd", "URL");
         names.put(directory.resolve("file.db").toString(), "FILE");
@@ -234,10 +234,10 @@ class RestoreSelectionTableTest {
         }
         List<String> words = List.of(command.split(" "));
         String source = names.entrySet().stream()
-                .filter(it -> it.getValue().equals(words.get(0)))
+                .filter(it -> it.getValue().equals(words.getFirst()))
                 .map(Map.Entry::getKey)
                 .findFirst()
-                .orElse(words.get(0));
+                .orElse(words.getFirst());
         return RestoreRequest.of(source)
                 .at(momentIn(words))
                 .with(RestoreOption.REPLACE, words.contains("--replace"))

@@ -54,7 +54,7 @@ class StoreFaultTest {
             }
         };
         return new NodeWithKeys(directory, false, (SnapshotStore) Proxy.newProxyInstance(
-                getClass().getClassLoader(), new Class<?>[] {SnapshotStore.class}, (proxy, method, arguments) -> {
+                getClass().getClassLoader(), new Class<?>[] {SnapshotStore.class}, (_, method, arguments) -> {
                     String name = arguments == null ? "" : arguments[0].toString();
                     check.before(method.getName() + " " + name);
                     return !method.getName().equals("open")
@@ -113,8 +113,7 @@ class StoreFaultTest {
         try (SmallBucket bucket = new SmallBucket(kit.system())) {
             bucket.put("a", Samples.T0, content);
             bucket.answer("-" + (content.length - 1), SmallBucket.Answer.error(500, "InternalError"));
-            SnapshotStore store =
-                    new RetryingSnapshotStore(bucket.store(), waiting -> bucket.fault = any -> Optional.empty());
+            SnapshotStore store = new RetryingSnapshotStore(bucket.store(), _ -> bucket.fault = _ -> Optional.empty());
 
             try (InputStream file = store.open("a")) {
                 int size = file.available();

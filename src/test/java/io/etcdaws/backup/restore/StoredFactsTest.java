@@ -80,7 +80,7 @@ class StoredFactsTest {
     }
 
     private static void pass(SnapshotRepository backup, long revision) throws Exception {
-        backup.drillNotes().drill(listed(backup, revision), (all, one, seen) -> "good", GroupCase.SERVES.observe());
+        backup.drillNotes().drill(listed(backup, revision), (_, _, _) -> "good", GroupCase.SERVES.observe());
     }
 
     private static void fail(SnapshotRepository backup, long revision, String why) {
@@ -89,7 +89,7 @@ class StoredFactsTest {
                 () -> backup.drillNotes()
                         .drill(
                                 listed(backup, revision),
-                                (all, one, seen) -> {
+                                (_, _, _) -> {
                                     throw new RestoreDrill.WrongData(why);
                                 },
                                 GroupCase.SERVES.observe()));
@@ -220,9 +220,7 @@ class StoredFactsTest {
         SnapshotStore files = backup.group().store();
         SnapshotRepository failing = SnapshotRepository.of(
                 (SnapshotStore) Proxy.newProxyInstance(
-                        getClass().getClassLoader(),
-                        new Class<?>[] {SnapshotStore.class},
-                        (proxy, method, arguments) -> {
+                        getClass().getClassLoader(), new Class<?>[] {SnapshotStore.class}, (_, method, arguments) -> {
                             if (method.getName().equals("open")
                                     && arguments[0].toString().endsWith(".failed")) {
                                 throw new IOException("no answer");

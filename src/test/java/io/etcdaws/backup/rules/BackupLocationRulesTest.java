@@ -76,8 +76,8 @@ class BackupLocationRulesTest {
         String other = "s3://bucket/" + "x".repeat(300) + "2";
 
         String value = BackupLocationsTag.NONE
-                .with(id, one, any -> false)
-                .with(id, other, any -> false)
+                .with(id, one, _ -> false)
+                .with(id, other, _ -> false)
                 .toString();
 
         assertTrue(value.length() <= 256, value);

@@ -34,7 +34,7 @@ class RecordingHealthTest {
     void needsAttentionOnlyAfterAMinute(int behind, int failing, int age, int shown, String message) {
         Optional<RecorderState.Failure> failure = Optional.of(
                         new RecorderState.Failure("denied", Duration.ofSeconds(failing)))
-                .filter(it -> failing > 0);
+                .filter(_ -> failing > 0);
         RecorderState state = report(behind, 0, failure);
 
         RecordingHealth health = RecordingHealth.of(INTERVAL, state, Duration.ofSeconds(age), Optional.empty());

@@ -31,7 +31,7 @@ class SnapshotConfirmationTest {
     void aSecondMemberConfirmsAndOnlyAMajorityRefutes(String hashes, String expected) {
         MemberDataComparison comparison = Comparisons.of(hashes);
 
-        String found = SnapshotConfirmation.of(comparison.voters().get(0).id(), 20, comparison)
+        String found = SnapshotConfirmation.of(comparison.voters().getFirst().id(), 20, comparison)
                 .toString();
 
         assertTrue(found.contains(expected), found);

@@ -48,7 +48,7 @@ class BackupPruningTest {
     }
 
     private void prune(Duration retention, Instant now) throws IOException {
-        new BackupPruning(snapshots, retention, now).delete(id -> {}, changes -> {});
+        new BackupPruning(snapshots, retention, now).delete(_ -> {}, _ -> {});
     }
 
     private List<ChangeFileName> files(ClusterId cluster) throws IOException {
@@ -67,7 +67,7 @@ class BackupPruningTest {
 
     private PrunedRevisions pruneAfter(PrunedRevisions earlier, int hour) throws IOException {
         BackupPruning pruning = new BackupPruning(snapshots, DAY, hour(hour), earlier);
-        pruning.delete(id -> {}, changes -> {});
+        pruning.delete(_ -> {}, _ -> {});
         return pruning.pruned();
     }
 
@@ -91,7 +91,7 @@ class BackupPruningTest {
         record(NEW, 1, 120);
         BackupPruning refused = new BackupPruning(snapshots, DAY, hour(120));
         store.refusesToDelete = true;
-        assertThrows(IOException.class, () -> refused.delete(id -> {}, changes -> {}));
+        assertThrows(IOException.class, () -> refused.delete(_ -> {}, _ -> {}));
         store.refusesToDelete = false;
 
         pruneAfter(refused.pruned(), 120);
@@ -107,7 +107,7 @@ class BackupPruningTest {
 
         assertEquals(List.of(new BackupPruning.Changes("b2", 48, 48)), pruning.unneededChanges());
         assertEquals(range(1, 122), revisions(NEW));
-        pruning.delete(id -> {}, changes -> {});
+        pruning.delete(_ -> {}, _ -> {});
         assertEquals(range(49, 122), revisions(NEW));
         assertTrue(snapshots
                 .list()

@@ -34,7 +34,7 @@ class ChangeFileDirectoryTest {
     }
 
     private void write(long revision) throws IOException {
-        files.write(of(revision), content -> {});
+        files.write(of(revision), _ -> {});
     }
 
     private void writeAsEarlierVersion(long revision) throws IOException {
@@ -64,7 +64,7 @@ class ChangeFileDirectoryTest {
     void aNotedFileThatHasVanishedDoesNotCount() throws IOException {
         write(2);
         write(3);
-        files.delete(List.of(of(3)), any -> {});
+        files.delete(List.of(of(3)), _ -> {});
 
         assertEquals(List.of(2L), recentAfter(1));
     }

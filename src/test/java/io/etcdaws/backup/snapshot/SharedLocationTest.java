@@ -85,7 +85,7 @@ class SharedLocationTest {
     void aClusterWithoutABackupDoesNotTakeThatOfTheOther(String evidence) throws IOException {
         knownBy(evidence);
         save(EVENTS, T0, 900);
-        EarlierBackupSearch search = new EarlierBackupSearch(self -> store(), Duration.ofMinutes(1));
+        EarlierBackupSearch search = new EarlierBackupSearch(_ -> store(), Duration.ofMinutes(1));
 
         assertEquals(Optional.empty(), latest(of("main")));
         assertFalse(of("main").group().exists());
@@ -114,9 +114,7 @@ class SharedLocationTest {
         store().writeText("etcd/" + save(EVENTS, T0, 9) + ".failed", "other keys");
         SnapshotId own = save(MAIN, T0.plusSeconds(60), 5);
 
-        of("main")
-                .drillNotes()
-                .drill(of("main").find(own).orElseThrow(), (all, snapshot, seen) -> "good", seen("main"));
+        of("main").drillNotes().drill(of("main").find(own).orElseThrow(), (_, _, _) -> "good", seen("main"));
 
         assertEquals(Optional.of(own), of("main").drillNotes().lastDrilled());
         assertEquals(Optional.empty(), of("events").drillNotes().lastDrilled());
@@ -204,7 +202,7 @@ class SharedLocationTest {
     @Test
     void aStoreThatDoesNotAnswerADrillLeavesNoNoteAgainstTheSnapshot() throws IOException {
         Snapshot snapshot = of("main").find(save(MAIN, T0, 5)).orElseThrow();
-        RestoreDrill failing = (all, drilled, seen) -> {
+        RestoreDrill failing = (_, _, _) -> {
             throw throttled();
         };
 

@@ -113,8 +113,13 @@ class SnapshotConfirmerTest {
 
         jobs.round(present);
 
-        assertTrue(
-                snapshots.catalog().readable().get(0).provenance().confirmedBy().isPresent());
+        assertTrue(snapshots
+                .catalog()
+                .readable()
+                .getFirst()
+                .provenance()
+                .confirmedBy()
+                .isPresent());
     }
 
     @Test
@@ -126,16 +131,26 @@ class SnapshotConfirmerTest {
 
         jobs.round(present);
 
-        assertTrue(
-                snapshots.catalog().readable().get(0).provenance().confirmedBy().isPresent());
+        assertTrue(snapshots
+                .catalog()
+                .readable()
+                .getFirst()
+                .provenance()
+                .confirmedBy()
+                .isPresent());
     }
 
     @Test
     void theLastSnapshotIsConfirmed() throws IOException {
         Threads.await(jobs().lastSnapshots().save(present, Optional.empty()));
 
-        assertTrue(
-                snapshots.catalog().readable().get(0).provenance().confirmedBy().isPresent());
+        assertTrue(snapshots
+                .catalog()
+                .readable()
+                .getFirst()
+                .provenance()
+                .confirmedBy()
+                .isPresent());
     }
 
     @ParameterizedTest
@@ -200,7 +215,7 @@ class SnapshotConfirmerTest {
 
     private MaintenanceClient client() {
         return (MaintenanceClient) Proxy.newProxyInstance(
-                getClass().getClassLoader(), new Class<?>[] {MaintenanceClient.class}, (proxy, call, arguments) -> {
+                getClass().getClassLoader(), new Class<?>[] {MaintenanceClient.class}, (_, call, arguments) -> {
                     PeerState state = present.peers()
                             .getOrDefault(((EtcdEndpoint) arguments[0]).address(), new PeerState.NotServing());
                     return switch (call.getName()) {

@@ -168,7 +168,7 @@ class SnapshotRepositoryTest {
         Snapshot saved = save(snapshots, CONTENT, 0);
 
         assertEquals(ID.at().plusSeconds(1), saved.id().at());
-        assertEquals(saved, snapshots.catalog().readable().get(0));
+        assertEquals(saved, snapshots.catalog().readable().getFirst());
         try (InputStream data = snapshots.open(saved)) {
             assertArrayEquals(streamed(CONTENT), data.readAllBytes());
         }
@@ -434,7 +434,7 @@ class SnapshotRepositoryTest {
     }
 
     private void prune(List<SnapshotId> deleted) throws IOException {
-        new BackupPruning(snapshots, Duration.ofHours(24), ID.at()).delete(deleted::add, changes -> {});
+        new BackupPruning(snapshots, Duration.ofHours(24), ID.at()).delete(deleted::add, _ -> {});
     }
 
     private static Snapshot save(SnapshotRepository in, byte[] content, int daysAgo) throws IOException {

@@ -46,7 +46,7 @@ class SnapshotWriterTest {
     void keepsTheSnapshotThatAnotherNodeHasSavedUnderTheNameOfLostData() throws IOException {
         store.create = name -> {
             if (name.endsWith(".json")) {
-                store.create = next -> {};
+                store.create = _ -> {};
                 store.delete(DATA);
                 save(1);
             }

@@ -74,7 +74,7 @@ public final class AgedBucket implements AutoCloseable {
     public final AtomicInteger deletions = new AtomicInteger();
     public volatile boolean wasPruned = true;
     public volatile boolean hasDeleteObjects = true;
-    public volatile Predicate<String> isLocked = name -> false;
+    public volatile Predicate<String> isLocked = _ -> false;
 
     /** Is asked for each request for versions. */
     public volatile Supplier<Optional<Fault>> fault = Optional::empty;
@@ -345,7 +345,7 @@ public final class AgedBucket implements AutoCloseable {
         if (file < changeFiles) {
             try (ChangeFileWriter writer = new ChangeFileWriter(content, Samples.CLUSTER)) {
                 writer.beginRevision(revision, timeOf(revision));
-                writer.change(keysAt(revision).history().get(0));
+                writer.change(keysAt(revision).history().getFirst());
                 writer.times(new ChangeFileTimeBounds(
                         revision,
                         Duration.ZERO,
@@ -369,7 +369,7 @@ public final class AgedBucket implements AutoCloseable {
         SnapshotId id = new SnapshotId(Samples.CLUSTER, timeOf(revision));
         String sha256 = HexFormat.of().formatHex(database, size, database.length);
         List<Snapshot.SnapshotMember> members = List.of(new Snapshot.SnapshotMember(
-                Samples.A.name(), Samples.A.peerUrls().get(0).text()));
+                Samples.A.name(), Samples.A.peerUrls().getFirst().text()));
         return new Snapshot(id, id.at(), revision, size, sha256, "3.6.7", members)
                 .toJson()
                 .getBytes(UTF_8);

@@ -18,12 +18,12 @@ public final class FaultyStore implements SnapshotStore {
     }
 
     public Supplier<Instant> clock = Instant::now;
-    public Step create = name -> {};
-    public Step open = name -> {};
-    public Step tryToWrite = name -> {};
-    public Step list = prefix -> {};
+    public Step create = _ -> {};
+    public Step open = _ -> {};
+    public Step tryToWrite = _ -> {};
+    public Step list = _ -> {};
     public int listings;
-    public Step delete = name -> {};
+    public Step delete = _ -> {};
     private final SnapshotStore files;
 
     public FaultyStore(Path directory) {
@@ -34,7 +34,7 @@ public final class FaultyStore implements SnapshotStore {
     public void failOnce(String ending, IOException failure) {
         create = name -> {
             if (name.endsWith(ending)) {
-                create = next -> {};
+                create = _ -> {};
                 throw failure;
             }
         };

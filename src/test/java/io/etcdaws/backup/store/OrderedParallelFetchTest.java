@@ -48,7 +48,7 @@ class OrderedParallelFetchTest {
     void deliversInOrderAlthoughEachEvenRequestWaitsForTheNextOne() throws IOException {
         List<Integer> items = IntStream.range(0, 200).boxed().toList();
         List<CompletableFuture<Integer>> begun =
-                items.stream().map(any -> new CompletableFuture<Integer>()).toList();
+                items.stream().map(_ -> new CompletableFuture<Integer>()).toList();
         List<Integer> delivered = new ArrayList<>();
 
         OrderedParallelFetch.forEach(
@@ -59,7 +59,7 @@ class OrderedParallelFetchTest {
                     assertTrue(Threads.endsWithin(begun.get(item | 1), Duration.ofMinutes(1)));
                     return item;
                 },
-                (item, result) -> delivered.add(result));
+                (_, result) -> delivered.add(result));
 
         assertEquals(items, delivered);
     }
@@ -101,7 +101,7 @@ class OrderedParallelFetchTest {
         budget.slowDown();
         assertEquals(8, heldAtLast(SMALL_BYTES, 100));
 
-        IntStream.range(0, 1000).forEach(any -> budget.succeeded());
+        IntStream.range(0, 1000).forEach(_ -> budget.succeeded());
         assertEquals(32, heldAtLast(SMALL_BYTES, 100));
     }
 
@@ -132,7 +132,7 @@ class OrderedParallelFetchTest {
                 assertThrows(
                         IOException.class,
                         () -> OrderedParallelFetch.forEach(
-                                budget, List.of(0, 1, 2), fetcher, (item, it) -> delivered.add(it))));
+                                budget, List.of(0, 1, 2), fetcher, (_, it) -> delivered.add(it))));
         assertEquals(List.of(0), delivered);
         assertTrue(ended.get());
     }

@@ -51,7 +51,7 @@ class S3DownloadTest {
     private volatile String content = LARGE;
 
     /** By the first byte of a range. */
-    private volatile IntFunction<Optional<ScriptedServer.Answer>> fault = from -> Optional.empty();
+    private volatile IntFunction<Optional<ScriptedServer.Answer>> fault = _ -> Optional.empty();
 
     @BeforeAll
     static void setCredentials() {
@@ -79,7 +79,7 @@ class S3DownloadTest {
                 Optional.of(server.url()),
                 Optional.empty(),
                 new DownloadResources(budget, cache)));
-        return opened.get(opened.size() - 1);
+        return opened.getLast();
     }
 
     private ScriptedServer.Answer answer(ScriptedServer.Request request) {
@@ -136,7 +136,7 @@ class S3DownloadTest {
 
     @Test
     void aRangeThatIsTooShortIsNoData() {
-        fault = from -> Optional.of(http(206, "text/plain", "short")).filter(any -> from > 1 << 20);
+        fault = from -> Optional.of(http(206, "text/plain", "short")).filter(_ -> from > 1 << 20);
 
         IOException failure = assertThrows(IOException.class, () -> read(store(DownloadCache.none())));
 
@@ -157,8 +157,8 @@ class S3DownloadTest {
     @Test
     void slowDownReducesTheRequestsAlthoughTheRepeatedOneSucceeds() throws IOException {
         content = "small";
-        fault = from ->
-                Optional.of(xml(503, "<Error><Code>SlowDown</Code></Error>")).filter(any -> asked.size() == 1);
+        fault = _ ->
+                Optional.of(xml(503, "<Error><Code>SlowDown</Code></Error>")).filter(_ -> asked.size() == 1);
 
         assertEquals("small", read(store(DownloadCache.none())));
         assertEquals(16, budget.requests());
@@ -168,14 +168,14 @@ class S3DownloadTest {
     void anUploadDoesNotWaitForDownloadsThatHang() throws IOException {
         SnapshotStore store = store(DownloadCache.none());
         CompletableFuture<Boolean> allHang = new CompletableFuture<>();
-        fault = from -> {
+        fault = _ -> {
             if (asked.size() >= 20) {
                 allHang.complete(true);
             }
             return Optional.of(ScriptedServer.HANG);
         };
         List<Threads.Task<String>> downloads = IntStream.range(0, 20)
-                .mapToObj(any -> Threads.start("download", () -> read(store)))
+                .mapToObj(_ -> Threads.start("download", () -> read(store)))
                 .toList();
         assertTrue(Threads.endsWithin(allHang, Duration.ofSeconds(30)));
 

@@ -123,11 +123,11 @@ class S3StoreTest {
     }
 
     private Queue<Function<Request, Answer>> faultsOf(String operation) {
-        return faults.computeIfAbsent(operation, any -> new ConcurrentLinkedQueue<>());
+        return faults.computeIfAbsent(operation, _ -> new ConcurrentLinkedQueue<>());
     }
 
     private void fail(String operation, int times, Answer answer) {
-        faultsOf(operation).addAll(Collections.nCopies(times, request -> answer));
+        faultsOf(operation).addAll(Collections.nCopies(times, _ -> answer));
     }
 
     private static Answer error(int status, String code, String message, String... headers) {
@@ -223,7 +223,7 @@ class S3StoreTest {
         run("List");
         assertTrue(signature(requests(operation).get(0)).contains("/us-west-2/s3/"));
         assertTrue(signature(requests(operation).get(1)).contains("/eu-central-1/s3/"));
-        assertTrue(signature(requests("List").get(requests("List").size() - 1)).contains("/eu-central-1/s3/"));
+        assertTrue(signature(requests("List").getLast()).contains("/eu-central-1/s3/"));
     }
 
     @ParameterizedTest
@@ -247,7 +247,7 @@ class S3StoreTest {
 
         assertSays(() -> store.listAfter("", "", 10), "is not a listing");
         assertSays(() -> store.directories(""), "is not a listing");
-        assertSays(() -> store.versions().orElseThrow().visit("", "", any -> true), "is not a listing");
+        assertSays(() -> store.versions().orElseThrow().visit("", "", _ -> true), "is not a listing");
     }
 
     @Test
@@ -300,11 +300,12 @@ class S3StoreTest {
         fail("Abort", 1, error(404, "NoSuchUpload", "It is gone."));
         String writer = "x-amz-meta-etcd-aws-writer";
         faultsOf("Head")
-                .add(head -> http(
+                .add(_ -> http(
                         200,
                         XML,
                         "",
-                        writer + ": " + requests("Create").get(0).header(writer).orElseThrow()));
+                        writer + ": "
+                                + requests("Create").getFirst().header(writer).orElseThrow()));
         assertTrue(write(TWO_PARTS));
     }
 
@@ -345,7 +346,7 @@ class S3StoreTest {
     @ParameterizedTest
     @CsvSource({"Part, ExpiredToken", "Complete, ExpiredToken", "Get, TokenRefreshRequired"})
     void continuesWithRenewedCredentials(String operation, String code) throws IOException {
-        faultsOf(operation).add(request -> {
+        faultsOf(operation).add(_ -> {
             System.setProperty("aws.accessKeyId", "NEW");
             return error(400, code, "The provided token has expired.");
         });
@@ -487,7 +488,7 @@ class S3StoreTest {
         run("Put");
 
         // A copy has only one attempt.
-        assertEquals(Optional.of("attempt=1; max=3"), requests("Put").get(0).header("amz-sdk-request"));
+        assertEquals(Optional.of("attempt=1; max=3"), requests("Put").getFirst().header("amz-sdk-request"));
     }
 
     @Test
@@ -497,11 +498,12 @@ class S3StoreTest {
         fail("Put", 1, ScriptedServer.HANG);
         fail("Put", 1, error(412, "PreconditionFailed", "It exists."));
         faultsOf("Head")
-                .add(any -> http(
+                .add(_ -> http(
                         200,
                         XML,
                         "",
-                        writer + ": " + requests("Put").get(0).header(writer).orElseThrow()));
+                        writer + ": "
+                                + requests("Put").getFirst().header(writer).orElseThrow()));
 
         assertTrue(write(1));
         assertEquals(2, requests("Put").size());
@@ -510,7 +512,7 @@ class S3StoreTest {
     @Test
     @Tag("slow")
     void aSlowUploadSucceedsAlthoughItsCopiesFail() throws IOException {
-        faultsOf("Put").add(any -> {
+        faultsOf("Put").add(_ -> {
             Awaitility.await("two copies")
                     .atMost(Duration.ofSeconds(50))
                     .until(() -> requests("Put").size() > 2);
@@ -525,7 +527,7 @@ class S3StoreTest {
     @Tag("slow")
     void discardsTheUploadThatALateAnswerHasBegun() throws IOException {
         CompletableFuture<Answer> late = new CompletableFuture<>();
-        faultsOf("Create").add(any -> late.join());
+        faultsOf("Create").add(_ -> late.join());
         run("Create");
 
         late.complete(

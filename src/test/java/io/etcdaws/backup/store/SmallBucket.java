@@ -65,7 +65,7 @@ public final class SmallBucket implements AutoCloseable {
     /** The decoded path, query and range of each request, without the copies of slow ones. */
     public final List<String> requests = new CopyOnWriteArrayList<>();
 
-    public volatile Function<String, Optional<Answer>> fault = request -> Optional.empty();
+    public volatile Function<String, Optional<Answer>> fault = _ -> Optional.empty();
 
     private final Map<String, Content> files = new ConcurrentSkipListMap<>();
     private final Set<String> deleted = ConcurrentHashMap.newKeySet();
@@ -124,7 +124,7 @@ public final class SmallBucket implements AutoCloseable {
                 HexFormat.of().formatHex(database, size, database.length),
                 "3.6.7",
                 List.of(new Snapshot.SnapshotMember(
-                        Samples.A.name(), Samples.A.peerUrls().get(0).text())),
+                        Samples.A.name(), Samples.A.peerUrls().getFirst().text())),
                 false,
                 SnapshotProvenance.UNKNOWN.withClusterTag(Optional.of(clusterTag)),
                 List.of(),
@@ -135,7 +135,7 @@ public final class SmallBucket implements AutoCloseable {
     }
 
     public void putChange(ClusterId cluster, Instant at, long revision) throws IOException {
-        putChange(cluster, at, AgedBucket.keysAt(revision).history().get(0));
+        putChange(cluster, at, AgedBucket.keysAt(revision).history().getFirst());
     }
 
     public void putChange(ClusterId cluster, Instant at, KeyChange change) throws IOException {
@@ -161,7 +161,7 @@ public final class SmallBucket implements AutoCloseable {
     public void answer(String pattern, Answer answer) {
         fault = request -> Optional.of(request)
                 .filter(Pattern.compile(pattern).asPredicate())
-                .map(any -> answer);
+                .map(_ -> answer);
     }
 
     private void serve(HttpExchange exchange) throws IOException {

@@ -39,7 +39,7 @@ public final class FakeKeys implements KeySpace {
         KeyChange change =
                 new KeyChange(revision, key, value.orElse(ByteString.emptyByteString()), value.isPresent() ? 1 : 0, 0);
         changes.add(change);
-        present.compute(key, (any, before) -> value.isPresent() ? change : null);
+        present.compute(key, (_, _) -> value.isPresent() ? change : null);
     }
 
     public void put(String key, String value) {

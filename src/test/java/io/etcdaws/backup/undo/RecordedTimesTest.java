@@ -100,7 +100,7 @@ class RecordedTimesTest {
     }
 
     private long revisionAt(Instant time) throws Exception {
-        return backup.revisionAt(time, Instant.now(), etcd.revision(), Duration.ZERO, line -> {})
+        return backup.revisionAt(time, Instant.now(), etcd.revision(), Duration.ZERO, _ -> {})
                 .revision();
     }
 
@@ -291,11 +291,11 @@ class RecordedTimesTest {
         etcd.put("/registry/configmaps/shop/db", "{\"metadata\":{\"uid\":\"2\"}}");
         long before = etcd.revision();
         etcd.put("/registry/configmaps/shop/db", "{\"metadata\":{\"uid\":\"2\",\"deletionTimestamp\":\"now\"}}");
-        IntStream.range(0, 10_500).forEach(any -> etcd.put("/other", ""));
+        IntStream.range(0, 10_500).forEach(_ -> etcd.put("/other", ""));
         etcd.delete("/registry/configmaps/shop/db");
         etcd.delete("/registry/namespaces/shop");
         save(3, etcd.revision());
-        KeysAtRevision.Reader sources = new KeysAtRevision.Reader(etcd, Optional.of(backup), shop, scratch, line -> {});
+        KeysAtRevision.Reader sources = new KeysAtRevision.Reader(etcd, Optional.of(backup), shop, scratch, _ -> {});
 
         assertEquals(
                 before,
@@ -307,9 +307,9 @@ class RecordedTimesTest {
         NamespaceKeys shop = new NamespaceKeys("shop");
         etcd.put("/registry/namespaces/shop", "{\"metadata\":{\"uid\":\"1\"}}");
         etcd.delete("/registry/namespaces/shop");
-        IntStream.rangeClosed(15, 25_000).forEach(any -> etcd.put("/other", ""));
+        IntStream.rangeClosed(15, 25_000).forEach(_ -> etcd.put("/other", ""));
         save(3, 24_990);
-        KeysAtRevision.Reader sources = new KeysAtRevision.Reader(etcd, Optional.of(backup), shop, scratch, line -> {});
+        KeysAtRevision.Reader sources = new KeysAtRevision.Reader(etcd, Optional.of(backup), shop, scratch, _ -> {});
         assertEquals(
                 13,
                 NamespaceDifference.find(shop, Optional.empty(), sources).past().revision());
@@ -328,8 +328,8 @@ class RecordedTimesTest {
     void listsTheChangesAndSaysSoIfTheSearchForARestoreFails() throws IOException {
         save(3, 12);
         FaultyStore faulty = new FaultyStore(store);
-        faulty.list = prefix -> {
-            faulty.list = next -> {};
+        faulty.list = _ -> {
+            faulty.list = _ -> {};
             throw new IOException("denied");
         };
         backup = new CurrentClusterBackup(new BackupReader(SnapshotRepository.of(faulty, "etcd")), CLUSTER);

@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class UndoWriterTest {
     private final FakeKeys etcd = new FakeKeys();
-    private final UndoWriter undo = new UndoWriter(etcd, line -> {});
+    private final UndoWriter undo = new UndoWriter(etcd, _ -> {});
     private final UndoScratchSpace scratch;
 
     UndoWriterTest(@TempDir Path directory) throws IOException {
@@ -46,7 +46,7 @@ class UndoWriterTest {
                 etcd,
                 Optional.empty(),
                 scratch,
-                line -> {});
+                _ -> {});
     }
 
     private void changeAtRandom(Random random, String prefix) {
@@ -76,7 +76,7 @@ class UndoWriterTest {
         undo.apply(since(good, true));
         assertEquals(expected, etcd.values());
 
-        new UndoWriter(etcd, line -> {}).apply(since(undo.revisionBefore().orElseThrow(), true));
+        new UndoWriter(etcd, _ -> {}).apply(since(undo.revisionBefore().orElseThrow(), true));
         assertEquals(bad, etcd.values());
     }
 
@@ -89,7 +89,7 @@ class UndoWriterTest {
 
         assertThrows(EtcdException.class, () -> undo.apply(since(301, false)));
         KeyDifference rest = since(301, false);
-        new UndoWriter(etcd, line -> {}).apply(rest);
+        new UndoWriter(etcd, _ -> {}).apply(rest);
 
         assertEquals(List.of(120L, 120L, 180L), List.of(undo.written(), rest.sameCount(), rest.writeCount()));
         assertEquals(expected, etcd.values());

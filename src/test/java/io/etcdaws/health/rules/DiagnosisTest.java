@@ -56,7 +56,7 @@ class DiagnosisTest {
     }
 
     private static Finding assertBegins(Kind kind, String subject, Diagnosis diagnosis) {
-        Finding first = diagnosis.findings().get(0);
+        Finding first = diagnosis.findings().getFirst();
         assertEquals(
                 List.of(kind, subject), List.of(first.kind(), first.subject().orElseThrow()), diagnosis::toString);
         return first;
@@ -66,18 +66,18 @@ class DiagnosisTest {
     void theJsonHasTheKindTheSubjectAndTheMachineOfEachCommand() {
         Diagnosis diagnosis = of(three("voter").peer("c", "not-serving"));
 
-        Problem.Shown first = diagnosis.findings().get(0).shown();
+        Problem.Shown first = diagnosis.findings().getFirst().shown();
 
         assertEquals("etcd-stopped " + C, first.kind() + " " + first.subject());
         assertEquals(
                 new Fix.Shown(
-                        first.advice().get(0).text(),
+                        first.advice().getFirst().text(),
                         "etcd-aws status",
                         List.of("etcd-aws", "status"),
                         C,
                         "named",
                         false),
-                first.advice().get(0));
+                first.advice().getFirst());
         assertEquals(
                 "etcd", find(Kind.FEW_ZONES, diagnosis).orElseThrow().subject().orElseThrow());
     }
@@ -89,7 +89,8 @@ class DiagnosisTest {
         for (int dropped = 0; dropped < found.all().size(); dropped++) {
             List<Finding> some = found.all().subList(dropped, found.all().size());
             assertNotEquals(
-                    Finding.Rank.CONSEQUENCE, FindingCauses.relate(some).get(0).rank());
+                    Finding.Rank.CONSEQUENCE,
+                    FindingCauses.relate(some).getFirst().rank());
         }
     }
 
@@ -120,7 +121,7 @@ class DiagnosisTest {
         Map<MemberId, MemberRecord> records = new HashMap<>(seen.history().members());
         records.computeIfPresent(
                 new MemberId(2),
-                (id, it) -> Defaults.of(it)
+                (_, it) -> Defaults.of(it)
                         .with(
                                 "failedAt",
                                 seen.now()

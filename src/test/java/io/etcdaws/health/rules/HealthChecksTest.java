@@ -113,7 +113,7 @@ class HealthChecksTest {
     private HealthCheckInput input(Scene scene) {
         Facts facts = new Facts(
                 NOW,
-                new HealthChecks.AwsAccess(denied, Optional.of(missingHooks).filter(any -> denied.isEmpty())),
+                new HealthChecks.AwsAccess(denied, Optional.of(missingHooks).filter(_ -> denied.isEmpty())),
                 new HealthChecks.Machine(
                         Optional.of(clockOff),
                         Map.of(certificate, expiry),
@@ -184,13 +184,14 @@ class HealthChecksTest {
         clockOff = Duration.ofMinutes(1);
         quota = 16_000_000;
         List<Problem> full = Diagnoses.problems(input(scene().peer("b", "serving version 3.6.7 no-space")));
-        assertEquals(EtcdAwsCommand.USAGE, full.get(0).fix().commands().get(0));
+        assertEquals(EtcdAwsCommand.USAGE, full.getFirst().fix().commands().getFirst());
         assertEquals(1, full.stream().filter(it -> it.text().contains("quota")).count());
 
         expiry = NOW.minusSeconds(1);
         List<Problem> expired = Diagnoses.problems(input(scene().peers("a silent, b silent, c silent")));
         assertEquals(
-                List.of(EtcdAwsCommand.RENEW_CERTIFICATES), expired.get(0).fix().commands());
+                List.of(EtcdAwsCommand.RENEW_CERTIFICATES),
+                expired.getFirst().fix().commands());
     }
 
     @Test
@@ -218,7 +219,7 @@ class HealthChecksTest {
         Scene lost = Scene.running("a").data("member 1 of c1").nodes("a silent", "b silent", "c silent");
         Problem begins = new Problem("the automatic recovery begins on this node at noon", Fix.of("pause"));
         open = Optional.of(List.of(new Finding(Finding.Kind.RECOVERY_BEGINS, begins)));
-        assertEquals(begins, Diagnoses.problems(input(lost)).get(0));
+        assertEquals(begins, Diagnoses.problems(input(lost)).getFirst());
         assertEquals(
                 Set.of("nodes: see 'recovery'", "cluster: see 'recovery'"),
                 failing(lost).stream()
@@ -265,7 +266,7 @@ class HealthChecksTest {
 
         certificate = "/etc/etcd-aws/pki/ca.pem";
         assertTrue(checks(scene()).stream().noneMatch(Finding::fails));
-        assertTrue(Diagnoses.problems(input(scene())).get(0).text().contains("expires on " + expiry));
+        assertTrue(Diagnoses.problems(input(scene())).getFirst().text().contains("expires on " + expiry));
 
         expiry = NOW.plus(Duration.ofDays(185));
         assertEquals(List.of(), Diagnoses.problems(input(scene())));

@@ -42,8 +42,8 @@ class InstalledEtcdChecksTest {
         List<Finding> checks = checks(installed, "not-serving", "version " + others);
 
         assertEquals(1, checks.size());
-        assertTrue(checks.get(0).fails());
-        Problem problem = checks.get(0).problem();
+        assertTrue(checks.getFirst().fails());
+        Problem problem = checks.getFirst().problem();
         assertEquals(
                 "/usr/bin/etcd on this node is etcd " + installed
                         + ", which cannot run in a cluster that has the version " + cluster,
@@ -65,14 +65,14 @@ class InstalledEtcdChecksTest {
     @Test
     void onlyWarnsWhileAnotherEtcdServesHere() {
         Finding check =
-                checks("3.5.16", "voter version 3.6.18", "version 3.6.18").get(0);
+                checks("3.5.16", "voter version 3.6.18", "version 3.6.18").getFirst();
 
         assertFalse(check.fails(), check::toString);
     }
 
     @Test
     void aVersionThatCannotBeReadFailsUnlessEtcdServesHere() {
-        assertTrue(checks("", "not-serving", "version 3.6.18").get(0).fails());
+        assertTrue(checks("", "not-serving", "version 3.6.18").getFirst().fails());
         assertEquals(List.of(), checks("", "voter version 3.6.18", "version 3.6.18"));
     }
 
@@ -81,7 +81,7 @@ class InstalledEtcdChecksTest {
         missingTool = MissingEtcdutlAdvice.missingBeside(Optional.of("3.6.18"));
 
         Finding check =
-                checks("3.6.18", "voter version 3.6.18", "version 3.6.18").get(0);
+                checks("3.6.18", "voter version 3.6.18", "version 3.6.18").getFirst();
 
         assertFalse(check.fails());
         assertEquals(missingTool, Optional.of(check.problem()));

@@ -72,7 +72,7 @@ class LocalEvidenceTest {
             List<Problem> problems = problems(scene);
 
             assertTrue(
-                    problems.get(0)
+                    problems.getFirst()
                             .text()
                             .startsWith(finding + ". Its database has 900 MB. This machine has 1000 MB of memory"),
                     problems::toString);
@@ -84,7 +84,7 @@ class LocalEvidenceTest {
     void aLimitOfTheUnitIsRaisedAndAUnitThatHasGivenUpIsStarted() {
         ended(End.Kind.OUT_OF_MEMORY, "9/KILL", 5);
         unit("failed", "failed", OptionalLong.of(200_000_000));
-        Problem first = problems(stopped()).get(0);
+        Problem first = problems(stopped()).getFirst();
 
         assertTrue(first.toString().matches("(?s).*unit may use 200 MB.*raise the memory limit.*"), first::toString);
         assertEquals(List.of(ExternalCommand.START_ETCD.here()), first.fix().commands());
@@ -95,7 +95,7 @@ class LocalEvidenceTest {
         trial = Optional.of(TrialStartResult.KILLED);
         List<Problem> problems = problems(stopped());
 
-        assertTrue(problems.get(0).text().contains("lack of memory. Its database has 900 MB"), problems::toString);
+        assertTrue(problems.getFirst().text().contains("lack of memory. Its database has 900 MB"), problems::toString);
         assertFalse(problems.toString().contains("bad data"), problems::toString);
     }
 
@@ -113,12 +113,12 @@ class LocalEvidenceTest {
     void onlyAnEtcdThatSystemdDoesNotRestartIsToBeStarted() {
         evidence = evidence.with("exitError", Optional.of("of an earlier start"));
         ended(End.Kind.EXIT_CODE, "1/FAILURE", 1);
-        assertTrue(problems(stopped()).get(0).text().endsWith("fatal error was \"of an earlier start\""));
+        assertTrue(problems(stopped()).getFirst().text().endsWith("fatal error was \"of an earlier start\""));
         ended(End.Kind.EXIT_CODE, "203/EXEC", 4);
-        Problem failing = problems(stopped()).get(0);
+        Problem failing = problems(stopped()).getFirst();
         ended(End.Kind.CLEAN, "", 1);
         unit("inactive", "dead", OptionalLong.empty());
-        Problem stopped = problems(stopped()).get(0);
+        Problem stopped = problems(stopped()).getFirst();
 
         assertEquals(
                 "i-0000000a does not run etcd. The unit etcd is activating (auto-restart). etcd last ended with exit code 203/EXEC, 4 times in a row",
@@ -144,7 +144,7 @@ class LocalEvidenceTest {
 
         assertEquals(
                 "i-0000000a is joining the cluster, and has not received its data yet. etcd's log repeats \"no space left\"",
-                problems(member("a learner forming cluster c1")).get(0).text());
+                problems(member("a learner forming cluster c1")).getFirst().text());
         assertFalse(problems(member("a forming cluster c2")).toString().contains("is joining"));
     }
 
@@ -167,7 +167,7 @@ class LocalEvidenceTest {
 
         assertEquals(
                 isWrong,
-                problems.get(0)
+                problems.getFirst()
                         .text()
                         .equals("etcd runs on this node, but listens only at 10.9.0.1:2379, 10.9.0.1:2380."
                                 + " It must listen at http://10.0.0.1:2379 and http://10.0.0.1:2380"),

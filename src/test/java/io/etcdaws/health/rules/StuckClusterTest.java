@@ -113,7 +113,7 @@ class StuckClusterTest {
         assertEquals("Restore not finished", ClusterVerdict.of(seen).state());
         assertEquals(
                 "a restore has not finished: it is running on i-0000000a, or was interrupted",
-                problems(seen, scene, HealthCheckName.values()).get(0).text());
+                problems(seen, scene, HealthCheckName.values()).getFirst().text());
     }
 
     @Test

@@ -32,7 +32,7 @@ class TrueCauseTest {
     }
 
     private void assertBegins(Scene scene, String cause, ShellCommand next) {
-        Problem first = problems(scene).get(0);
+        Problem first = problems(scene).getFirst();
         assertTrue(first.text().contains(cause), first::toString);
         assertEquals(Optional.of(next), first.fix().commands().stream().findFirst(), first::toString);
     }
@@ -82,7 +82,7 @@ class TrueCauseTest {
         for (Scene scene : List.of(onMember("a not-serving", member), onNewNode(member))) {
             List<Problem> problems = problems(scene);
 
-            assertTrue(problems.get(0).text().startsWith(cause), problems::toString);
+            assertTrue(problems.getFirst().text().startsWith(cause), problems::toString);
             assertEquals(
                     List.of("follow the fix for i-0000000d"),
                     problems.stream()
@@ -125,7 +125,7 @@ class TrueCauseTest {
     @Test
     void theDecisionOfThisNodeReplacesTheAdviceToStartEtcd() {
         Scene scene = onNewNode().data("without-log");
-        Problem first = problems(scene).get(0);
+        Problem first = problems(scene).getFirst();
 
         assertEquals(scene.decide().problem().after("i-0000000a does not run etcd, because "), first);
         assertFalse(first.fix().commands().contains(ExternalCommand.START_ETCD.here()), first::toString);
@@ -137,7 +137,7 @@ class TrueCauseTest {
 
         assertEquals(
                 "on this node, the last round of periodic mode has failed: cannot write the peers file",
-                problems(onNewNode()).get(0).text());
+                problems(onNewNode()).getFirst().text());
     }
 
     @Test
@@ -175,7 +175,7 @@ class TrueCauseTest {
                 .peer("10.0.0.9", "silent");
         List<Problem> problems = problems(scene);
 
-        assertTrue(problems.get(0).text().startsWith("no other instance can reach i-0000000a"), problems::toString);
+        assertTrue(problems.getFirst().text().startsWith("no other instance can reach i-0000000a"), problems::toString);
         assertTrue(problems.toString().contains("i-0000000d is a learner"), problems::toString);
     }
 
@@ -205,7 +205,7 @@ class TrueCauseTest {
         String waiting = "voter, ReplacingRootVolume:Wait";
         Scene two = Scene.running("b", "b leader", "a " + waiting).data("member 2 of c1");
 
-        assertTrue(problems(two).get(0).text().startsWith("i-0000000a waits for a new root volume"));
+        assertTrue(problems(two).getFirst().text().startsWith("i-0000000a waits for a new root volume"));
         assertFalse(problems(onMember("a " + waiting)).toString().contains("root volume"));
     }
 }

@@ -40,7 +40,7 @@ class ManagementServerTest {
     private final LivenessCheck liveness = new LivenessCheck(HandClock.reading(this::now), Duration.ofMinutes(5));
     private volatile PeerState etcd = serving(1);
     private final ReadinessCheck readiness =
-            ReadinessCheck.ofMember(clock, Duration.ofMinutes(2), self -> completedFuture(etcd));
+            ReadinessCheck.ofMember(clock, Duration.ofMinutes(2), _ -> completedFuture(etcd));
     private final PrometheusMetrics metrics =
             new PrometheusMetrics(HandClock.reading(this::now), "1.2.3", new OpenConditions());
     private final NodeStatusTracker status = new NodeStatusTracker(clock, "1.2.3", Role.MEMBER, new OpenConditions());

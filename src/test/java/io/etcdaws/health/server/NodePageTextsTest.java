@@ -61,9 +61,9 @@ class NodePageTextsTest {
     @Test
     void isNeitherGreenNorYellowBeforeTheChecksHaveRunAndShowsWhatTheyFind() {
         List<CompletableFuture<List<Finding>>> runs = new ArrayList<>();
-        status.checkWith(Defaults.POLICY.build(), (seen, recording) -> {
+        status.checkWith(Defaults.POLICY.build(), (_, _) -> {
             runs.add(new CompletableFuture<>());
-            return runs.get(runs.size() - 1);
+            return runs.getLast();
         });
         ended(converged(withPeers(serving(1), serving(2), serving(3), serving(4, Samples.CLUSTER, true, true))));
         assertEquals(0, runs.size(), "no page is open");
@@ -72,7 +72,7 @@ class NodePageTextsTest {
                 view().headline());
         assertTrue(status.viewJson(0).contains("\"problems\":[]"));
 
-        runs.get(0).complete(List.of(fault(Finding.Kind.HOOK_MISSING, "no hook", "add it")));
+        runs.getFirst().complete(List.of(fault(Finding.Kind.HOOK_MISSING, "no hook", "add it")));
         assertTrue(status.viewJson(0).contains("Serving, but needs attention"));
         assertEquals(List.of(new Problem("no hook", Fix.of("add it"))), problems());
         assertEquals(1, runs.size());
@@ -80,9 +80,9 @@ class NodePageTextsTest {
 
     @Test
     void saysWhatIsWrongAndHowToFixIt() {
-        status.checkWith(Defaults.POLICY.build(), (seen, recording) -> new CompletableFuture<>());
+        status.checkWith(Defaults.POLICY.build(), (_, _) -> new CompletableFuture<>());
         ended(converged(withNotice(TerminationNotice.Kind.INTERRUPTED, "EC2 stops it at noon"), ONE_ZONE));
-        assertTrue(problems().get(0).text().startsWith("i-0000000c does not answer"), view()::toString);
+        assertTrue(problems().getFirst().text().startsWith("i-0000000c does not answer"), view()::toString);
 
         status.problem(Optional.of("etcd.client-port is 0"));
         status.ended(failed(2));
@@ -99,7 +99,7 @@ class NodePageTextsTest {
     void aMemberThatHasFailedSinceTheChecksComesBeforeWhatTheyHaveFound() {
         status.checkWith(
                 Defaults.POLICY.build(),
-                (seen, recording) -> CompletableFuture.completedFuture(List.of(
+                (_, _) -> CompletableFuture.completedFuture(List.of(
                         fault(ONE_ZONE.kind(), "one zone", "use two"),
                         fault(Finding.Kind.NO_CONNECTION, "a has no connection to b", "look"))));
         ended(converged(withPeers(serving(1), serving(2), serving(3)), ONE_ZONE));
@@ -107,7 +107,7 @@ class NodePageTextsTest {
 
         ended(converged(withPeers(serving(1), serving(2), new PeerState.NotServing()), ONE_ZONE));
 
-        assertEquals("i-0000000c does not run etcd", texts().get(0));
+        assertEquals("i-0000000c does not run etcd", texts().getFirst());
         assertEquals(texts().size() - 1, texts().indexOf("one zone"));
         assertEquals(-1, texts().indexOf("a has no connection to b"));
     }
@@ -133,7 +133,7 @@ class NodePageTextsTest {
         ended(refused(nobody));
         assertEquals(new PageHeadline(Severity.BAD, "No working cluster found"), view().headline());
         assertEquals(
-                new Problem("so it is", Fix.of("start the others")), problems().get(0));
+                new Problem("so it is", Fix.of("start the others")), problems().getFirst());
 
         ended(refused(withPeers()));
         assertTrue(view().headline().text().startsWith("Unknown: this node reaches no other"), view()::toString);
@@ -173,7 +173,7 @@ class NodePageTextsTest {
     @Test
     void showsEachInstanceAndEachMemberWithoutOne() {
         ended(converged(inLifecycle("Terminating:Wait")));
-        status.certificates(address -> Optional.of(Instant.parse("2027-01-31T12:00:00Z")));
+        status.certificates(_ -> Optional.of(Instant.parse("2027-01-31T12:00:00Z")));
         List<InstanceCard> cards = view().cards();
         assertEquals(
                 List.of(
@@ -184,11 +184,11 @@ class NodePageTextsTest {
                 cards.stream()
                         .map(card -> card.role() + ", " + card.health() + ", " + card.severity() + ", " + card.move())
                         .toList());
-        assertEquals("i-0000000a", cards.get(0).name());
+        assertEquals("i-0000000a", cards.getFirst().name());
         assertEquals("not started", cards.get(3).facts().get("Progress"));
         assertEquals(
                 "{Address=10.0.0.1, etcd=3.5.16, Certificate=until 2027-01-31}",
-                "" + cards.get(0).facts());
+                "" + cards.getFirst().facts());
         assertEquals(Move.ARRIVING, Move.of("Pending:Wait"));
         assertEquals(Severity.BUSY, view().headline().severity());
     }
@@ -215,8 +215,7 @@ class NodePageTextsTest {
                         "resolved: one zone"),
                 events.stream().map(TimelineEvent::text).toList());
         assertEquals(
-                new Problem("so it is", Fix.of("start the others")),
-                problems().get(problems().size() - 1));
+                new Problem("so it is", Fix.of("start the others")), problems().getLast());
         assertEquals("wait-for-quorum", events.get(2).rule());
         assertEquals(
                 List.of("so it is", "seen by <script>alert(1)</script>"),

@@ -34,8 +34,7 @@ public final class PresentEndpoint {
     public static List<String> routes() {
         HandClock clock = new HandClock();
         Duration limit = Duration.ofMinutes(1);
-        ReadinessCheck readiness =
-                ReadinessCheck.ofMember(clock, limit, self -> completedFuture(SampleRounds.serving(1)));
+        ReadinessCheck readiness = ReadinessCheck.ofMember(clock, limit, _ -> completedFuture(SampleRounds.serving(1)));
         readiness.ended(SampleRounds.converged(SampleRounds.healthy()));
         Pages pages = new Pages(
                 new LivenessCheck(clock, limit),

@@ -191,7 +191,7 @@ class ReadinessCheckTest {
     @Test
     void aProxyIsReadyIfAClusterWasSeenAndTheFileIsInPlace() {
         List<Boolean> present = new ArrayList<>(List.of(false));
-        readiness = ReadinessCheck.ofProxy(clock, LATEST, () -> completedFuture(present.get(0)));
+        readiness = ReadinessCheck.ofProxy(clock, LATEST, () -> completedFuture(present.getFirst()));
         readiness.ended(converged(healthy()));
         assertEquals(List.of("the peers file does not exist"), problems());
         present.set(0, true);

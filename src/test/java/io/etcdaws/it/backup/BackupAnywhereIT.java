@@ -88,7 +88,7 @@ class BackupAnywhereIT extends WholeProgramTest {
         ChangeFileDirectory files = SnapshotRepository.of(store, group.name())
                 .changesOf(ClusterId.parseHex(LabGroup.clusterId(etcd.node())));
         return Awaitility.await("revision " + revision)
-                .until(() -> files.lastAfter(revision - 1, any -> true), Optional::isPresent)
+                .until(() -> files.lastAfter(revision - 1, _ -> true), Optional::isPresent)
                 .orElseThrow();
     }
 
@@ -133,7 +133,7 @@ class BackupAnywhereIT extends WholeProgramTest {
         etcd.call("kv/put", KeyClient.put("/config/leased", "yes", etcd.grant(3000)));
         // S3 tells its time in whole seconds, so the snapshot may be dated a little later than it was saved.
         SnapshotRepository snapshots = SnapshotRepository.of(store, group.name());
-        Instant saved = snapshots.catalog().readable().get(0).readBy();
+        Instant saved = snapshots.catalog().readable().getFirst().readBy();
         Awaitility.await("the time of the snapshot").until(() -> Instant.now().isAfter(saved));
         Mistake mistake = Awaitility.await("a proven time before the mistake")
                 .until(this::recordAMistake, it -> RecordingTest.isProven(snapshots, it.moment()));
@@ -288,7 +288,7 @@ class BackupAnywhereIT extends WholeProgramTest {
         }
         S3Server.cli("s3 cp --recursive " + directory.resolve("rubbish") + " " + S3Server.location(part));
         for (int markers = 0; markers < 1010; markers++) {
-            store.delete(names.get(0));
+            store.delete(names.getFirst());
         }
         S3Server.cli("s3 rm --recursive " + S3Server.location(part) + "/");
         assertEquals(List.of(), store.list(""));
@@ -297,7 +297,7 @@ class BackupAnywhereIT extends WholeProgramTest {
     private void plantASnapshotAndAMark(Instant intact) throws IOException {
         SnapshotId real = SnapshotRepository.of(store.versions().orElseThrow().asOf(intact), group.name())
                 .list()
-                .get(0);
+                .getFirst();
         Snapshot planted = new Snapshot(new SnapshotId(real.cluster(), intact), intact, 99, 0, "", "3.6.17", List.of());
         store.writeText(group.name() + "/" + planted.id() + ".json", planted.toJson());
         store.writeText(group.name() + "/" + real.toString().replace("/", "/suspect-") + ".txt", "planted");

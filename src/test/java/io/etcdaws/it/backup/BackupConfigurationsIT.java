@@ -55,7 +55,7 @@ class BackupConfigurationsIT extends RecordingTest {
         String lease = etcdctl(lost, "lease grant 3000" + login).split(" ", -1)[1];
         etcdctl(lost, "put /recorded yes --lease " + lease + login);
         SnapshotRepository store = SnapshotRepository.of(new DirectoryStore(directory.resolve("store")), group.name());
-        awaitSaved(store.changesOf(store.list().get(0).cluster()), 3);
+        awaitSaved(store.changesOf(store.list().getFirst().cluster()), 3);
         awaitTag(group);
         kill(program);
         assertSays(lost.run("history", "/recorded").succeeded(), "revision 3");

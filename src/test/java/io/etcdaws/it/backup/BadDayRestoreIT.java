@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 class BadDayRestoreIT extends RestoringTest {
 
     private LabNode aloneWithASnapshot() {
-        return withASnapshot(groupOf(1), node -> {}).running().get(0);
+        return withASnapshot(groupOf(1), _ -> {}).running().getFirst();
     }
 
     private static Result restore(LabNode node, String arguments) {
@@ -64,7 +64,7 @@ class BadDayRestoreIT extends RestoringTest {
         later.etcdctl("snapshot", "save", file.toString()).succeeded();
         later.terminate();
         Files.move(later.directory(), directory.resolve("later"));
-        LabNode node = withASnapshot(groupOf(1, Etcd.V3_6), it -> {}).running().get(0);
+        LabNode node = withASnapshot(groupOf(1, Etcd.V3_6), _ -> {}).running().getFirst();
 
         assertEnds(8, "upgrade it first", restore(node, file + " --replace --dry-run"));
         assertEnds(8, "upgrade it first", restore(node, file + " --replace"));
@@ -185,7 +185,7 @@ class BadDayRestoreIT extends RestoringTest {
                         groupOf(1),
                         it -> it.with("ETCD_AWS_ETCD_WAL_DIR", log.toString()).withEtcdFlag("--wal-dir=" + log))
                 .running()
-                .get(0);
+                .getFirst();
 
         restore(node, lastSnapshot(node) + " --replace").succeeded();
 
@@ -194,13 +194,13 @@ class BadDayRestoreIT extends RestoringTest {
             List<Path> logs =
                     files.filter(file -> file.toString().endsWith(".wal")).toList();
             assertEquals(1, logs.size(), logs::toString);
-            assertTrue(logs.get(0).toString().contains("member.old-"), logs::toString);
+            assertTrue(logs.getFirst().toString().contains("member.old-"), logs::toString);
         }
     }
 
     @Test
     void zerosInThisNodesDatabaseDoNotBlockAGoodSnapshot() throws IOException {
-        LabNode node = withoutRecording(groupOf(1)).running().get(0);
+        LabNode node = withoutRecording(groupOf(1)).running().getFirst();
         node.machine().powerOff();
         try (FileChannel database =
                 FileChannel.open(node.dataDirectory().resolve("member/snap/db"), StandardOpenOption.WRITE)) {
@@ -217,7 +217,7 @@ class BadDayRestoreIT extends RestoringTest {
     @Test
     void afterTheAdviceForTwoNodesThatHangNoWriteIsMissing() throws IOException {
         LiveGroup live = withoutRecording(groupOf(3));
-        LabNode survivor = live.running().get(0);
+        LabNode survivor = live.running().getFirst();
         List<LabNode> hanging = List.copyOf(live.running().subList(1, 3));
         hanging.forEach(node -> node.machine().signal("STOP"));
         Result refused = restore(survivor, "latest");
@@ -244,7 +244,7 @@ class BadDayRestoreIT extends RestoringTest {
     void theDataOfATerminatingSurvivorIsUsedByARestoreOnANewNode() {
         LiveGroup live = live(groupOf(3)).formed();
         live.withoutInvariants();
-        LabNode survivor = live.running().get(0);
+        LabNode survivor = live.running().getFirst();
         awaitTag(live.group());
         survivor.etcdctl("put", "k", "new").succeeded();
         List.copyOf(live.running().subList(1, 3)).forEach(live::terminate);
@@ -260,7 +260,7 @@ class BadDayRestoreIT extends RestoringTest {
     @Test
     void aTerminatingSurvivorWhoseEtcdHasRestartedRestoresItself() {
         LiveGroup live = withoutRecording(groupOf(3));
-        LabNode survivor = live.running().get(0);
+        LabNode survivor = live.running().getFirst();
         survivor.etcdctl("defrag").succeeded(); // Commits the database, so that the kill loses nothing.
         List.copyOf(live.running().subList(1, 3)).forEach(live::terminate);
         survivor.machine().etcd().kill();
@@ -278,8 +278,8 @@ class BadDayRestoreIT extends RestoringTest {
 
     @Test
     void whileTheStoreIsDownTheAdviceLeadsToThisNodesData() {
-        LiveGroup live = withASnapshot(groupOf(3), node -> {});
-        LabNode survivor = live.running().get(0);
+        LiveGroup live = withASnapshot(groupOf(3), _ -> {});
+        LabNode survivor = live.running().getFirst();
         List.copyOf(live.running().subList(1, 3)).forEach(live::terminate);
         live.group().cloud().setDesired(1);
         survivor.with("ETCD_AWS_SNAPSHOT_LOCATION", "s3://bucket/etcd")

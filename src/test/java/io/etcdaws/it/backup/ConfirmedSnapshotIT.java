@@ -77,7 +77,7 @@ class ConfirmedSnapshotIT extends RecordingTest {
     void theTaggedClusterIsBackedUpAndConfirmedWhileASecondOneServes() throws IOException {
         LabGroup group = withKey(2);
         List<LabNode> members = List.copyOf(group.nodes());
-        String tagged = LabGroup.clusterId(members.get(0));
+        String tagged = LabGroup.clusterId(members.getFirst());
         group.cloud().tag("etcd-aws:cluster-id", tagged);
         group.cloud().setDesired(3);
         LabNode stranger = backedUp(group.launch()).without("ETCD_AWS_ETCD_DATA_DIR");
@@ -88,14 +88,14 @@ class ConfirmedSnapshotIT extends RecordingTest {
         group.nodes().forEach(this::periodicMode);
         programs.forEach(program -> awaitSaid(program, "more than one cluster"));
         Awaitility.await("the recording").until(() -> programs.stream().anyMatch(it -> hasSaid(it, RECORDING)));
-        etcdctl(members.get(0), "put late yes");
+        etcdctl(members.getFirst(), "put late yes");
         // Revision 1 is the empty cluster, and revision 2 has its first key.
         awaitSaved(files(group, tagged), 3);
 
         // A probe that times out leaves a snapshot unconfirmed.
         Awaitility.await("a confirmed snapshot")
                 .untilAsserted(() -> assertSays(
-                        members.get(0)
+                        members.getFirst()
                                 .run("snapshot", "save", "--output", "json")
                                 .succeeded(),
                         "confirmedBy"));

@@ -179,7 +179,7 @@ class ContinuousBackupIT extends RecordingTest {
                                     .until(files::exist);
                             return program;
                         },
-                        any -> true);
+                        _ -> true);
     }
 
     private static JsonObject json(LabNode node, String arguments) {
@@ -356,7 +356,7 @@ class ContinuousBackupIT extends RecordingTest {
         DirectoryStore store = new DirectoryStore(directory.resolve("store"));
         SnapshotRepository snapshots =
                 SnapshotRepository.of(store, cluster.group().name());
-        String afterGap = cluster.group().name() + "/" + snapshots.list().get(0);
+        String afterGap = cluster.group().name() + "/" + snapshots.list().getFirst();
         store.delete(afterGap + ".json");
         store.delete(afterGap + ".db.gz");
         assertEnds(
@@ -385,8 +385,7 @@ class ContinuousBackupIT extends RecordingTest {
 
         // etcd applies no write while it hashes that many keys.
         long deleted =
-                Awaitility.await("a write").ignoreExceptions().until(() -> etcd.write("before", "yes"), any -> true)
-                        + 1;
+                Awaitility.await("a write").ignoreExceptions().until(() -> etcd.write("before", "yes"), _ -> true) + 1;
         // etcd applies it, even if that takes longer than it waits to answer.
         etcd.send("kv/deleterange", KeyClient.range("k", "l"));
 

@@ -27,7 +27,7 @@ class DifferingSurvivorIT extends RestoringTest {
         LabNode sick = live.running().get(2);
         List<LabNode> healthy = live.running().subList(0, 2);
         WrongValue.writeRight(sick);
-        healthy.get(0).run("snapshot", "save").succeeded();
+        healthy.getFirst().run("snapshot", "save").succeeded();
         live.awaitWitnesses(sick);
         WrongValue.plant(sick);
         Awaitility.await("the verdict").until(() -> Files.exists(directory.resolve("store/@differs")));

@@ -62,7 +62,7 @@ class MissingFileIT extends RestoringTest {
     @Test
     void restoreAndExportAgreeOnTheBestData() throws IOException {
         LiveGroup live = withASnapshot(groupOf(1), node -> node.with("ETCD_AWS_CHANGES_INTERVAL", "1s"));
-        LabNode lost = live.running().get(0);
+        LabNode lost = live.running().getFirst();
         record(lost);
         Path middle = record(lost);
         Path newest = record(lost);

@@ -86,7 +86,7 @@ class NamedSnapshotIT extends RecordingTest {
     private SnapshotId makeOld(LabGroup group) throws IOException {
         SnapshotRepository store = store(group);
         SnapshotName name = new SnapshotName(NAME);
-        SnapshotId id = store.names().withName(name).get(0);
+        SnapshotId id = store.names().withName(name).getFirst();
         String description = store.find(id).orElseThrow().toJson();
         Path files = directory.resolve("store").resolve(group.name());
         SnapshotId old = id;

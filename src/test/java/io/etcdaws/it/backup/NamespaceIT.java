@@ -83,7 +83,7 @@ class NamespaceIT extends DeletedNamespaceTest {
         shop.create();
         addApplication(shop);
         String set =
-                shop.path("ReplicaSet") + "/" + metadata(shop.list("ReplicaSet").get(0), "name");
+                shop.path("ReplicaSet") + "/" + metadata(shop.list("ReplicaSet").getFirst(), "name");
         Set<String> objects = shop.identities();
         long before = shop.beginDeletion();
         shop.awaitGone();

@@ -71,7 +71,7 @@ class ProvenMomentIT extends WholeProgramTest {
                 member,
                 member.position().revision(),
                 FIRST,
-                new HistoryKeeper(snapshots, Scene.running("a", "a leader").observation(), any -> member));
+                new HistoryKeeper(snapshots, Scene.running("a", "a leader").observation(), _ -> member));
     }
 
     @AfterEach
@@ -118,14 +118,14 @@ class ProvenMomentIT extends WholeProgramTest {
     @Test
     void refusesATimeWhoseChangesTheStoreHasRefused() throws IOException {
         write("saved");
-        store.create = name -> {
+        store.create = _ -> {
             throw new IOException("the bucket is down");
         };
         Instant time = write("refused");
 
         assertEnds(7, "--revision 2", restore(time, "--yes"));
 
-        store.create = name -> {};
+        store.create = _ -> {};
         recorder.saveIfDue(member, FIRST);
         assertRestores(3, time);
     }

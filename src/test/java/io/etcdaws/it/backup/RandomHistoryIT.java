@@ -102,7 +102,7 @@ class RandomHistoryIT extends WholeProgramTest {
                 }
             }
             if (round == ROUNDS - 1) {
-                awaitSaved(files, states.get(states.size() - 1).revision());
+                awaitSaved(files, states.getLast().revision());
             }
             recorder.process().destroyForcibly().onExit().join();
         }
@@ -128,7 +128,7 @@ class RandomHistoryIT extends WholeProgramTest {
 
     private static long awaitSaved(ChangeFileDirectory files, long revision) {
         Awaitility.await("revision " + revision + " in the store")
-                .until(() -> files.lastAfter(revision - 1, any -> true).isPresent());
+                .until(() -> files.lastAfter(revision - 1, _ -> true).isPresent());
         return revision;
     }
 
@@ -215,9 +215,9 @@ class RandomHistoryIT extends WholeProgramTest {
         Map<String, KeyChange> keys = new TreeMap<>();
         Map<Long, Long> restoredLeases = new HashMap<>();
         try (DatabaseFile database = new DatabaseFile(result.database())) {
-            database.visit("key", (revision, stored) -> {
+            database.visit("key", (_, stored) -> {
                 KeyChange change = KeyChange.read(ProtobufReader.of(stored));
-                keys.compute(change.key().utf8String(), (key, before) -> change.isDeletion() ? null : change);
+                keys.compute(change.key().utf8String(), (_, _) -> change.isDeletion() ? null : change);
                 return true;
             });
             database.visit("lease", (id, stored) -> {

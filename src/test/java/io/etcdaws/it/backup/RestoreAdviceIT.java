@@ -60,7 +60,7 @@ class RestoreAdviceIT extends RestoringTest {
 
     @Test
     void anotherNodeRestoresAfterTheRestoringOneIsLost() throws IOException {
-        LiveGroup live = withASnapshot(groupOf(2), node -> {});
+        LiveGroup live = withASnapshot(groupOf(2), _ -> {});
         LabNode lost = live.running().get(0);
         LabNode other = live.running().get(1);
         awaitValue("new", other);
@@ -86,7 +86,7 @@ class RestoreAdviceIT extends RestoringTest {
 
     @Test
     void theAdviceForNodesThatHangLosesNothingIfTheyRecover() {
-        LiveGroup live = withASnapshot(groupOf(3), node -> {});
+        LiveGroup live = withASnapshot(groupOf(3), _ -> {});
         LabNode survivor = live.running().get(0);
         List<LabNode> others = live.running().subList(1, 3);
         others.forEach(node -> node.machine().signal("STOP"));

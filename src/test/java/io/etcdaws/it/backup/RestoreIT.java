@@ -119,7 +119,7 @@ class RestoreIT extends WholeProgramTest {
         assertNotEquals(0, first.etcdctl("endpoint", "health").exitCode(), "the restored cluster must not start yet");
 
         others.forEach(node -> node.machine().boot());
-        assertEnds(7, "another restore", others.get(0).run("snapshot", "restore", "--yes", snapshot));
+        assertEnds(7, "another restore", others.getFirst().run("snapshot", "restore", "--yes", snapshot));
         for (String step : List.of("Finishing the interrupted restore", "is in place")) {
             killAfter(step, first.start("snapshot", "restore", "--yes", snapshot));
         }
@@ -128,7 +128,7 @@ class RestoreIT extends WholeProgramTest {
         // Periodic mode may have finished the restore before.
         assertTrue(last.exitCode() == 0 || last.stderr().contains("serves with quorum"), last::toString);
         live.awaitConverged();
-        assertEquals("kept\nyes\n", others.get(0).etcdctl("get", "kept").succeeded());
+        assertEquals("kept\nyes\n", others.getFirst().etcdctl("get", "kept").succeeded());
         assertSameData(live.running());
         others.forEach(node -> assertEquals(1, node.dataSetAside(), node.id()));
     }
@@ -144,7 +144,7 @@ class RestoreIT extends WholeProgramTest {
 
     /** Compares all nodes with etcd-aws, and with etcd's own tool at the revision of a write. */
     private static void assertSameData(List<LabNode> nodes) {
-        String doctor = nodes.get(0).run("doctor").stdout();
+        String doctor = nodes.getFirst().run("doctor").stdout();
         assertTrue(doctor.contains("ok    same data: 3 of 3 voters were compared"), doctor);
         for (LabNode node : nodes) {
             assertEquals(
@@ -153,7 +153,7 @@ class RestoreIT extends WholeProgramTest {
                             .filter(line -> line.contains("data differs"))
                             .toList());
         }
-        String revision = nodes.get(0)
+        String revision = nodes.getFirst()
                 .etcdctl("put", "last", "yes", "--write-out=json")
                 .succeeded()
                 .replaceFirst("(?s).*\"revision\":(\\d+).*", "$1");

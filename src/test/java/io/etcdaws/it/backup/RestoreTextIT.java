@@ -67,20 +67,20 @@ class RestoreTextIT extends RestoringTest {
 
     @Test
     void afterTheLossOfAllNodes() throws IOException {
-        LiveGroup live = withASnapshot(groupOf(3), node -> {});
-        record(live.group(), live.running().get(0), "last");
+        LiveGroup live = withASnapshot(groupOf(3), _ -> {});
+        record(live.group(), live.running().getFirst(), "last");
         List.copyOf(live.running()).forEach(live::terminate);
         List<LabNode> nodes = List.of(live.join(), live.join(), live.join());
 
-        assertPrints("all-nodes-lost", "snapshot restore latest --yes", nodes.get(0));
+        assertPrints("all-nodes-lost", "snapshot restore latest --yes", nodes.getFirst());
 
-        assertEquals("k\nlast\n", nodes.get(0).etcdctl("get", "k").succeeded());
+        assertEquals("k\nlast\n", nodes.getFirst().etcdctl("get", "k").succeeded());
     }
 
     @Test
     void afterTheLossOfTwoNodesOfThree() throws IOException {
-        LiveGroup live = withASnapshot(groupOf(3), node -> {});
-        LabNode survivor = live.running().get(0);
+        LiveGroup live = withASnapshot(groupOf(3), _ -> {});
+        LabNode survivor = live.running().getFirst();
         record(live.group(), survivor, "last");
         List.copyOf(live.running()).subList(1, 3).forEach(live::terminate);
         live.join();
@@ -95,8 +95,8 @@ class RestoreTextIT extends RestoringTest {
 
     @Test
     void backInTimeAndThenAnUndoOfThatMoment() throws IOException {
-        LiveGroup live = withASnapshot(groupOf(3), node -> {});
-        LabNode node = live.running().get(0);
+        LiveGroup live = withASnapshot(groupOf(3), _ -> {});
+        LabNode node = live.running().getFirst();
         long good = record(live.group(), node, "good");
         record(live.group(), node, "bad");
 

@@ -42,7 +42,7 @@ class SaveIT extends WholeProgramTest {
         LabNode node = withStore(group.serving().node(0));
         node.run("snapshot", "save").succeeded();
         SnapshotRepository snapshots = store(group);
-        Snapshot old = snapshots.catalog().readable().get(0);
+        Snapshot old = snapshots.catalog().readable().getFirst();
         long revision = new KeyClient(node).write("key", "acknowledged");
         // Other nodes take each name until the command has tried one.
         Path files = directory.resolve("store").resolve(group.name());
@@ -89,6 +89,6 @@ class SaveIT extends WholeProgramTest {
         Result result = node.run("snapshot", "save");
 
         assertEnds(7, "the snapshot is saved, but it may lack writes", result);
-        assertEquals(revision, store(group).catalog().readable().get(0).revision());
+        assertEquals(revision, store(group).catalog().readable().getFirst().revision());
     }
 }

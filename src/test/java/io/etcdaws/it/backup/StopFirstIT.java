@@ -29,7 +29,7 @@ class StopFirstIT extends RestoringTest {
     @Test
     void aMemberThatNoSnapshotNamesCancelsTheRestoreOfOlderData() {
         LiveGroup live = withoutRecording(groupOf(1));
-        LabNode founder = live.running().get(0);
+        LabNode founder = live.running().getFirst();
         live.group().cloud().setDesired(2);
         LabNode late = live.join();
         LabGroup.awaitMembers(live.running());
@@ -57,7 +57,7 @@ class StopFirstIT extends RestoringTest {
     @Test
     void aWriteThatTheOldClusterAcknowledgesMeanwhileCancelsTheRestoreOfAFile() throws IOException {
         LiveGroup live = withoutRecording(groupOf(3));
-        LabNode node = live.running().get(0);
+        LabNode node = live.running().getFirst();
         List<LabNode> others = live.running().subList(1, 3);
         Path file = directory.resolve("file.db");
         node.run("snapshot", "save", file.toString()).succeeded();

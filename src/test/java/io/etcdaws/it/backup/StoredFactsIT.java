@@ -69,7 +69,7 @@ class StoredFactsIT extends RecordingTest {
                         "file://" + store(),
                         directory.resolve("etcd.db").toString()));
         Processes.Result byUrl = restore(
-                next, "--yes " + store(group).urlOfData(store(group).list().get(0)));
+                next, "--yes " + store(group).urlOfData(store(group).list().getFirst()));
         assertSays(byUrl.succeeded() + byUrl.stderr(), "This snapshot is suspect, because its drill has failed");
         next.run(RestoringTest.adviceIn(refusal, "--yes")).succeeded();
         assertSays(etcdctl(next, "get " + WrongValue.KEY), WrongValue.RIGHT);
@@ -112,7 +112,7 @@ class StoredFactsIT extends RecordingTest {
         kill(cluster.program());
         LabNode next = backedUp(loseAll(group));
         assertSays(restore(next, "latest --yes").succeeded(), "(revision " + last + ",");
-        cluster.files().delete(List.of(newest), any -> {});
+        cluster.files().delete(List.of(newest), _ -> {});
 
         String byIndex = "the newest files of the backup are lost: they led to revision " + last;
         assertEnds(7, byIndex, restore(next, "latest --yes"));

@@ -77,7 +77,7 @@ class UsageIT extends RecordingTest {
     void itsNumbersAreThoseOfEtcd(Etcd version) {
         LabNode node = groupOf(1, version).serving().node(0);
         KeyClient etcd = new KeyClient(node);
-        IntStream.range(0, 30).forEach(any -> etcd.write("/b/hot", "x".repeat(50_000)));
+        IntStream.range(0, 30).forEach(_ -> etcd.write("/b/hot", "x".repeat(50_000)));
         IntStream.range(0, 30).forEach(key -> etcd.write("/a/" + key % 3 + "/" + key, "secret".repeat(1 + 30 * key)));
         etcdctl(node, "compact --physical 61");
         etcdctl(node, "del --prefix /a/1/");
@@ -137,7 +137,7 @@ class UsageIT extends RecordingTest {
                 groupOf(1, Etcd.CURRENT, "--quota-backend-bytes=8000000").serving();
         LabNode node = backedUp(group.node(0));
         KeyClient etcd = new KeyClient(node);
-        fill(etcd, any -> "/hot");
+        fill(etcd, _ -> "/hot");
         String history = node.run("usage").succeeded();
         assertSays(history, "The database is full", "Nothing compacts this cluster", "Next step: compact");
         assertFalse(history.contains("secret"), history);

@@ -157,7 +157,7 @@ class DrillFaultIT extends RecordingTest {
         Path own = Files.createDirectory(directory.resolve("systemd-private"));
         String mounts = "mount --bind " + own + " /var/tmp && rmdir " + own + " && " + command;
         programs.add(node.startThrough(List.of("unshare", "--mount", "sh", "-c", mounts + " && exec \"$@\"", "-")));
-        return programs.get(programs.size() - 1);
+        return programs.getLast();
     }
 
     @Test

@@ -144,7 +144,7 @@ class AdviceIT extends RecordingTest {
 
             try (Socket unanswered = store.accept()) {
                 assertEquals(
-                        "No cluster yet\n", Files.readString(programs.get(0).stdout()), unanswered::toString);
+                        "No cluster yet\n", Files.readString(programs.getFirst().stdout()), unanswered::toString);
             }
         }
     }

@@ -101,7 +101,7 @@ class AdvisedRestoreIT extends RestoringTest {
 
     @Test
     void nodesThatReturnWithEmptyDisksAdviseTheRestoreOnTheNodeWithData() {
-        LiveGroup live = withASnapshot(groupOf(3), node -> {});
+        LiveGroup live = withASnapshot(groupOf(3), _ -> {});
         LabNode survivor = live.running().get(0);
         List<LabNode> emptied = live.running().subList(1, 3);
         awaitValue("new", live.running());
@@ -120,7 +120,7 @@ class AdvisedRestoreIT extends RestoringTest {
         Processes.Result refusal = survivor.run("snapshot", "restore", "latest", "--yes", "--output", "json");
         assertEquals(7, refusal.exitCode(), refusal::toString);
         assertSays(refusal.stdout(), "etcd cannot start on a node whose data directory is empty");
-        run(survivor, restoresIn(awaitVerdict(emptied.get(0), "No quorum")).get(0));
+        run(survivor, restoresIn(awaitVerdict(emptied.getFirst(), "No quorum")).getFirst());
         awaitValue("new", live.running());
     }
 

@@ -59,13 +59,14 @@ abstract class MonitoredTest extends WholeProgramTest {
         for (LabNode node : nodes) {
             watch(node, prometheus);
         }
-        live.switchOn(nodes.get(0));
+        live.switchOn(nodes.getFirst());
         await("the first node's report", () -> assertEquals(List.of(0.0), prometheus.values("etcd_aws_ready")));
         nodes.subList(1, 3).forEach(live::switchOn);
         awaitPanel(prometheus, READY_NODES, 3);
         awaitPanel(prometheus, "Quorum", 1);
         assertEquals(List.of(), prometheus.alerts("count_over_time(ALERTS{alertname='EtcdNoQuorum'}[1h])"));
-        String rounds = "sum(etcd_aws_rounds_total{instance='" + nodes.get(0).id() + "', result='";
+        String rounds =
+                "sum(etcd_aws_rounds_total{instance='" + nodes.getFirst().id() + "', result='";
         assertEquals(
                 List.of(1.0),
                 prometheus.values(rounds + "waiting'}) > bool " + rounds + "failed'})"),

@@ -109,7 +109,7 @@ class SharedLocationIT extends RecordingTest {
     private String startAndSave(LabNode node, String value, LabGroup group, String tagKey) {
         node.decideAndStartEtcd();
         awaitSaid(periodicMode(node), RECORDING);
-        programs.forEach(each -> ask(node, "put owner " + value).succeeded());
+        programs.forEach(_ -> ask(node, "put owner " + value).succeeded());
         node.run("snapshot", "save").succeeded();
         return Awaitility.await("the tag " + tagKey)
                 .until(

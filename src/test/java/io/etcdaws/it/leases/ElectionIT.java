@@ -59,7 +59,7 @@ class ElectionIT extends RecordingTest {
         Awaitility.await("the second candidate").until(() -> candidateKeys(node).size() == 2);
         long moment = KeyClient.revisionIn(cluster.etcd().all());
         // Like a leader that resigns, this deletes the key, and keeps the session.
-        etcdctl(node, "del " + candidateKeys(node).get(0));
+        etcdctl(node, "del " + candidateKeys(node).getFirst());
         Awaitility.await("the second leader").until(() -> leads(later));
         awaitSaved(cluster.files(), moment + 1);
         kill(cluster.program());
@@ -96,7 +96,7 @@ class ElectionIT extends RecordingTest {
             assertFalse(leads(next), "the next candidate of turn " + turn);
             String file = directory.resolve(turn + ".db").toString();
             node.etcdctl("snapshot", "save", file).succeeded();
-            etcdctl(node, "del " + candidateKeys(node).get(0));
+            etcdctl(node, "del " + candidateKeys(node).getFirst());
             Awaitility.await("the handover").until(() -> leads(next));
             List<String> elected = candidateKeys(node);
 

@@ -113,7 +113,7 @@ class KeptLeasesIT extends RecordingTest {
 
     private static long createRevisionOfLeader(KeyClient etcd) {
         return EtcdGateway.array(etcd.call("kv/range", KeyClient.range("leased/leader", "leased/leaderz")), "kvs")
-                .get(0)
+                .getFirst()
                 .getAsJsonObject()
                 .get("create_revision")
                 .getAsLong();

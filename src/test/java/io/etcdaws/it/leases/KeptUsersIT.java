@@ -69,7 +69,7 @@ class KeptUsersIT extends RecordingTest {
         awaitSaved(files, 3);
         kill(program);
         // Like a later snapshot of a busy cluster, this one is of no use for the moment.
-        Snapshot later = store(group).catalog().readable().get(0);
+        Snapshot later = store(group).catalog().readable().getFirst();
         Files.delete(directory.resolve("store/" + group.name() + "/" + later.id() + ".db.gz"));
         node.machine().boot();
         String moment = "2@" + files.cluster();
@@ -97,7 +97,7 @@ class KeptUsersIT extends RecordingTest {
         LabNode node = backedUp(group.node(0));
         new KeyClient(node).write("secret", "good");
         node.run("snapshot", "save").succeeded();
-        String before = store(group).catalog().readable().get(0).id().toString();
+        String before = store(group).catalog().readable().getFirst().id().toString();
         addReaders(node);
         requireLogin(node);
         node.machine().boot();
@@ -121,7 +121,7 @@ class KeptUsersIT extends RecordingTest {
         awaitSaid(cluster.program(), "because etcd's users or roles have changed");
         awaitSaved(cluster.files(), cluster.etcd().write("secret", "good"));
         kill(cluster.program());
-        Snapshot later = store(group).catalog().readable().get(0);
+        Snapshot later = store(group).catalog().readable().getFirst();
         Files.delete(directory.resolve("store/" + group.name() + "/" + later.id() + ".db.gz"));
         LabNode next = backedUp(loseAll(group));
 

@@ -160,7 +160,7 @@ class ClusterLifeIT extends WholeProgramTest {
                             survivor.run("status").stdout(), "etcd-aws snapshot restore latest"));
             Write last = application.promised().stream()
                     .filter(it -> it.member() == survivor)
-                    .reduce((earlier, later) -> later)
+                    .reduce((_, later) -> later)
                     .orElseThrow();
             application.giveUp(it -> it.at().isAfter(last.at()));
 
@@ -211,7 +211,7 @@ class ClusterLifeIT extends WholeProgramTest {
                     .pollInterval(Duration.ofSeconds(5))
                     .untilAsserted(() -> assertEquals(
                             installation.flaws(),
-                            findingsOfDoctor(live.running().get(0))));
+                            findingsOfDoctor(live.running().getFirst())));
         }
 
         private static List<String> findingsOfDoctor(LabNode node) {
@@ -226,11 +226,11 @@ class ClusterLifeIT extends WholeProgramTest {
 
         private void lose(List<LabNode> nodes) {
             nodes.forEach(live::terminate);
-            nodes.forEach(lost -> live.join());
+            nodes.forEach(_ -> live.join());
         }
 
         private LabNode newestNode() {
-            return live.running().get(live.running().size() - 1);
+            return live.running().getLast();
         }
 
         /** The keys that have the value which the application wrote. */

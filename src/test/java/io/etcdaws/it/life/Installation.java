@@ -125,7 +125,7 @@ final class Installation {
     /** Turns authentication on through a member, if the set-up has it. Returns how an application gets a token from a member. */
     Application.TokenSource turnLoginOn(LabNode member) {
         return switch (setUp.login()) {
-            case NONE -> node -> Optional.empty();
+            case NONE -> _ -> Optional.empty();
             case PASSWORD -> {
                 PASSWORDS.run(member, "user add root");
                 PASSWORDS.run(member, "auth enable");
@@ -137,7 +137,7 @@ final class Installation {
             }
             case CERTIFICATES -> {
                 String token = new GeneratedCertificates(directory).restrictClients(member);
-                yield node -> Optional.of(token);
+                yield _ -> Optional.of(token);
             }
         };
     }

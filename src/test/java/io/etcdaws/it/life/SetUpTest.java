@@ -10,7 +10,7 @@ class SetUpTest {
     @Test
     void eachPairOfValuesOccursIfTheManualAllowsIt() {
         List<SetUp> all = SetUp.all();
-        List<Enum<?>> columns = all.get(0).values();
+        List<Enum<?>> columns = all.getFirst().values();
         List<String> wrong = new ArrayList<>();
         for (int left = 0; left < columns.size(); left++) {
             for (int right = left + 1; right < columns.size(); right++) {

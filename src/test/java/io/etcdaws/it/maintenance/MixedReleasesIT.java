@@ -18,7 +18,7 @@ class MixedReleasesIT extends RestoringTest {
     void replacesANodeAndRestoresWithEitherRelease() {
         LabGroup group = groupOf(3);
         LabNode old = group.node(0).withRelease(Release.last());
-        LiveGroup live = withASnapshot(group, node -> {});
+        LiveGroup live = withASnapshot(group, _ -> {});
         LabNode replaced = group.node(1);
         LabNode current = group.node(2);
 

@@ -81,7 +81,7 @@ class UpgradeIT extends WholeProgramTest {
                                 .distinct()
                                 .toList(),
                         tokens -> tokens.size() == 1)
-                .get(0);
+                .getFirst();
     }
 
     private static List<String> tokenLines(LabNode node) {

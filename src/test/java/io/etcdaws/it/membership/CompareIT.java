@@ -261,7 +261,8 @@ class CompareIT extends WholeProgramTest {
                 live.running().stream().filter(node -> node != sick).findFirst().orElseThrow();
         Awaitility.await("a good snapshot after the suspect ones").until(() -> {
             List<String> lines = listed(sound);
-            return !lines.get(0).contains("suspect") && lines.stream().anyMatch(line -> line.contains(", suspect: "));
+            return !lines.getFirst().contains("suspect")
+                    && lines.stream().anyMatch(line -> line.contains(", suspect: "));
         });
         // A snapshot that its confirmation has refuted is suspect before the earlier ones are marked.
         Awaitility.await("a mark on each wrong snapshot")
@@ -356,7 +357,7 @@ class CompareIT extends WholeProgramTest {
                         .filter(line -> line.contains("differ"))
                         .toList());
         live.verify();
-        assertSays(SAME, nodes.get(0).run("doctor"));
+        assertSays(SAME, nodes.getFirst().run("doctor"));
     }
 
     private static void change(LabNode node, Random random) {

@@ -69,7 +69,7 @@ class CrashingLearnerIT extends WholeProgramTest {
 
     private void startPeriodicMode(LabGroup group, String removeAfter) {
         LabNode voter = group.node(0);
-        live(group, node -> {}).withoutInvariants();
+        live(group, _ -> {}).withoutInvariants();
         voter.with("ETCD_AWS_MEMBERSHIP_REMOVE_AFTER", removeAfter);
         voter.machine().periodic().enable();
         voter.machine().supervise();

@@ -314,7 +314,7 @@ class DamageIT extends WholeProgramTest {
             Duration limit = Duration.ofSeconds(30);
             return EtcdGateway.ask(member, "kv/range", Map.of("key", "AA=="), limit)
                     .join()
-                    .map(read -> member.etcdctl("endpoint", "hashkv", "--write-out=json"))
+                    .map(_ -> member.etcdctl("endpoint", "hashkv", "--write-out=json"))
                     .filter(said -> said.exitCode() == 0)
                     .map(said -> JsonParser.parseString(said.stdout())
                             .getAsJsonArray()

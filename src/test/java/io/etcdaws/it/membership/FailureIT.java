@@ -32,11 +32,11 @@ class FailureIT extends WholeProgramTest {
     @Test
     void aRunEndsThoughTheMetadataOrAwsNeverAnswer() {
         LabGroup one = groupOf(1);
-        one.aws().failMetadata(instance -> EmulatedOutage.NO_ANSWER);
+        one.aws().failMetadata(_ -> EmulatedOutage.NO_ANSWER);
         assertEnds(3, "metadata", one.node(0).run("--once", "--timeout", "20s"));
 
-        one.aws().failMetadata(instance -> EmulatedOutage.NONE);
-        one.aws().failApis(action -> EmulatedOutage.NO_ANSWER);
+        one.aws().failMetadata(_ -> EmulatedOutage.NONE);
+        one.aws().failApis(_ -> EmulatedOutage.NO_ANSWER);
 
         Result result = one.node(0).run("--once", "--timeout", "20s");
 

@@ -49,7 +49,7 @@ class FaultIT extends SharedGroupTest {
         Certificates certificates = Certificates.create(directory, group);
         LiveGroup live = new LiveGroup(
                 group, node -> certificates.protect(node.behindFirewall().with("ETCD_AWS_LOG_LEVEL", "info")));
-        live.mayBeUnaudited(change -> true); // etcd-aws may be killed before it logs a change
+        live.mayBeUnaudited(_ -> true); // etcd-aws may be killed before it logs a change
         return live;
     }
 
@@ -109,13 +109,13 @@ class FaultIT extends SharedGroupTest {
         List<String> old = live.running().stream().map(LabNode::id).toList();
         AtomicInteger calls = new AtomicInteger();
         live.aws().failMetadata(instance -> old.contains(instance) ? EmulatedOutage.SERVER_ERROR : EmulatedOutage.NONE);
-        live.aws().failApis(action -> calls.incrementAndGet() <= 40 ? EmulatedOutage.THROTTLED : EmulatedOutage.NONE);
+        live.aws().failApis(_ -> calls.incrementAndGet() <= 40 ? EmulatedOutage.THROTTLED : EmulatedOutage.NONE);
 
         live.replace(lost);
 
         live.awaitConverged();
-        live.aws().failApis(action -> EmulatedOutage.NONE);
-        live.aws().failMetadata(instance -> EmulatedOutage.NONE);
+        live.aws().failApis(_ -> EmulatedOutage.NONE);
+        live.aws().failMetadata(_ -> EmulatedOutage.NONE);
     }
 
     @Test

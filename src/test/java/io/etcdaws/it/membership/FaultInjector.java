@@ -148,7 +148,7 @@ final class FaultInjector {
             case GROWN -> {
                 int joining = LARGEST - desired;
                 resize(LARGEST);
-                IntStream.range(0, joining).forEach(number -> live.join());
+                IntStream.range(0, joining).forEach(_ -> live.join());
             }
             case SHRUNK -> {
                 int ending = desired - SMALLEST;
@@ -187,16 +187,16 @@ final class FaultInjector {
                 lost.forEach(ControlledServices::powerOff);
                 healLater("", () -> lost.forEach(ControlledServices::boot));
             }
-            case AWS_THROTTLES -> breakAws(action -> EmulatedOutage.THROTTLED);
-            case AWS_FAILS -> breakAws(action -> EmulatedOutage.SERVER_ERROR);
-            case AWS_HANGS -> breakAws(action -> EmulatedOutage.NO_ANSWER);
-            case AWS_SENDS_GARBAGE -> breakAws(action -> EmulatedOutage.GARBAGE);
-            case AWS_KNOWS_NOTHING -> breakAws(action -> EmulatedOutage.EMPTY);
+            case AWS_THROTTLES -> breakAws(_ -> EmulatedOutage.THROTTLED);
+            case AWS_FAILS -> breakAws(_ -> EmulatedOutage.SERVER_ERROR);
+            case AWS_HANGS -> breakAws(_ -> EmulatedOutage.NO_ANSWER);
+            case AWS_SENDS_GARBAGE -> breakAws(_ -> EmulatedOutage.GARBAGE);
+            case AWS_KNOWS_NOTHING -> breakAws(_ -> EmulatedOutage.EMPTY);
             case EC2_KNOWS_NO_INSTANCE ->
                 breakAws(action -> action.equals("DescribeInstances") ? EmulatedOutage.EMPTY : EmulatedOutage.NONE);
             case METADATA_GONE -> {
-                live.aws().failMetadata(instance -> EmulatedOutage.SERVER_ERROR);
-                healLater("", () -> live.aws().failMetadata(instance -> EmulatedOutage.NONE));
+                live.aws().failMetadata(_ -> EmulatedOutage.SERVER_ERROR);
+                healLater("", () -> live.aws().failMetadata(_ -> EmulatedOutage.NONE));
             }
         }
     }
@@ -224,7 +224,7 @@ final class FaultInjector {
 
     private void breakAws(Function<String, EmulatedOutage> byAction) {
         live.aws().failApis(byAction);
-        healLater("", () -> live.aws().failApis(action -> EmulatedOutage.NONE));
+        healLater("", () -> live.aws().failApis(_ -> EmulatedOutage.NONE));
     }
 
     private void healLater(String node, Runnable heal) {

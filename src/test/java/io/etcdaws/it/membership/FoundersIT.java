@@ -32,7 +32,7 @@ class FoundersIT extends WholeProgramTest {
         founders.forEach(LabNode::onceSucceeds);
         founders.forEach(LabNode::startEtcd);
         LabGroup.awaitHealthy(founders);
-        founders.get(0).etcdctl("put", "key", "kept").succeeded();
+        founders.getFirst().etcdctl("put", "key", "kept").succeeded();
     }
 
     private static Result assertFormsNothing(LabNode node) {

@@ -91,7 +91,7 @@ class FullDatabaseReplacementIT extends WholeProgramTest {
                 live.running().stream().filter(node -> node != staying).toList();
         List<LabNode> leaving = others.subList(1, 3);
         fill(staying);
-        others.get(0).machine().etcd().signal("STOP");
+        others.getFirst().machine().etcd().signal("STOP");
 
         live.group().cloud().setDesired(1);
         leaving.forEach(live::retire);
@@ -101,7 +101,7 @@ class FullDatabaseReplacementIT extends WholeProgramTest {
                         .allMatch(node ->
                                 ProgramLogs.messages(node).anyMatch(it -> it.contains("cannot lock the membership"))));
         assertServes(staying, 4);
-        others.get(0).machine().etcd().signal("CONT");
+        others.getFirst().machine().etcd().signal("CONT");
         leaving.forEach(live::awaitLeft);
         assertServes(staying, 2);
     }

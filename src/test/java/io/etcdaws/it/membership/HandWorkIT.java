@@ -93,16 +93,16 @@ class HandWorkIT extends WholeProgramTest {
                         ? EmulatedOutage.NO_ANSWER
                         : action.equals("DescribeInstances") ? EmulatedOutage.SERVER_ERROR : EmulatedOutage.NONE);
         assertEnds(5, "DescribeInstances", node.run("--once"));
-        group.aws().failApis(action -> EmulatedOutage.NONE);
+        group.aws().failApis(_ -> EmulatedOutage.NONE);
 
         group.node(0).killEtcd();
         group.node(1).killEtcd();
         assertEnds(7, "move etcd's member directory away", node.run("--once"));
-        group.aws().failApis(action -> EmulatedOutage.SERVER_ERROR);
+        group.aws().failApis(_ -> EmulatedOutage.SERVER_ERROR);
         assertEnds(5, "an earlier run has refused this data", node.run("--once"));
         assertEquals(0, node.dataSetAside());
 
-        group.aws().failApis(action -> EmulatedOutage.NONE);
+        group.aws().failApis(_ -> EmulatedOutage.NONE);
         Processes.Result refused = node.run("--once");
         group.cloud()
                 .tag(
@@ -119,7 +119,7 @@ class HandWorkIT extends WholeProgramTest {
         LabNode node = restoredByHandAndStartedOnce(group.node(2));
 
         AtomicInteger calls = new AtomicInteger();
-        group.aws().failApis(action -> EmulatedOutage.NO_ANSWER);
+        group.aws().failApis(_ -> EmulatedOutage.NO_ANSWER);
         assertEnds(0, "AWS has not described the group", node.run("--once", "--timeout", "15s"));
 
         // etcd has not come up since. AWS then sends the tag late, and EC2 hangs.
@@ -131,12 +131,12 @@ class HandWorkIT extends WholeProgramTest {
         assertEnds(5, "AWS did not answer all calls", late);
         assertEnds(5, "before etcd starts: the data may belong to another cluster", late);
 
-        group.aws().failApis(action -> EmulatedOutage.SERVER_ERROR);
+        group.aws().failApis(_ -> EmulatedOutage.SERVER_ERROR);
         node.with("ETCD_AWS_AWS_MAX_ATTEMPTS", "2");
         assertEnds(0, "AWS has not described the group", node.run("--once"));
 
         calls.set(0);
-        group.aws().failApis(action -> calls.incrementAndGet() == 1 ? EmulatedOutage.NO_ANSWER : EmulatedOutage.NONE);
+        group.aws().failApis(_ -> calls.incrementAndGet() == 1 ? EmulatedOutage.NO_ANSWER : EmulatedOutage.NONE);
         assertEnds(7, "beside the group's cluster", node.run("--once"));
     }
 
@@ -147,7 +147,7 @@ class HandWorkIT extends WholeProgramTest {
         group.nodes().forEach(LabNode::killEtcd);
 
         group.node(0).decideAndStartEtcd();
-        group.aws().failApis(action -> EmulatedOutage.SERVER_ERROR);
+        group.aws().failApis(_ -> EmulatedOutage.SERVER_ERROR);
         group.node(1).with("ETCD_AWS_AWS_MAX_ATTEMPTS", "2").decideAndStartEtcd();
 
         LabGroup.awaitHealthy(group.nodes().subList(0, 2));

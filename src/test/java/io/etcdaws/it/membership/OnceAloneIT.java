@@ -59,7 +59,7 @@ class OnceAloneIT extends WholeProgramTest {
             fresh.add(join(group));
             fresh.subList(0, fresh.size() - 1).forEach(node -> assertEquals(node.id(), roleOf(node, leaving)));
             leaving.terminate();
-            awaitWrite(fresh.size() > 1 ? fresh.get(0) : old.get(1));
+            awaitWrite(fresh.size() > 1 ? fresh.getFirst() : old.get(1));
         }
         fresh.get(2).onceSucceeds();
 
@@ -139,7 +139,7 @@ class OnceAloneIT extends WholeProgramTest {
         group.node(2).terminate();
         awaitWrite(node);
         Map<String, String> members = LabGroup.members(node);
-        group.aws().failApis(action -> EmulatedOutage.GARBAGE);
+        group.aws().failApis(_ -> EmulatedOutage.GARBAGE);
 
         node.onceSucceeds();
         node.killEtcd();

@@ -287,13 +287,13 @@ class PeriodicIT extends SharedGroupTest {
         LiveGroup live = live();
         LabNode node = live.follower();
 
-        live.aws().failApis(action -> EmulatedOutage.NO_ANSWER);
+        live.aws().failApis(_ -> EmulatedOutage.NO_ANSWER);
         stopAtAnyMomentWithin(LONGEST_STOP, node);
-        live.aws().failApis(action -> EmulatedOutage.NONE);
+        live.aws().failApis(_ -> EmulatedOutage.NONE);
 
-        live.aws().failMetadata(instance -> EmulatedOutage.NO_ANSWER);
+        live.aws().failMetadata(_ -> EmulatedOutage.NO_ANSWER);
         stopAtAnyMomentWithin(LONGEST_STOP, node);
-        live.aws().failMetadata(instance -> EmulatedOutage.NONE);
+        live.aws().failMetadata(_ -> EmulatedOutage.NONE);
 
         live.awaitConverged();
         node.machine().etcd().signal("STOP");
@@ -313,7 +313,7 @@ class PeriodicIT extends SharedGroupTest {
         assertTrue(node.peers().matches("(?s).*ETCD_INITIAL_CLUSTER_STATE=.*\n"), node::peers);
         String[] files = node.directory()
                 .toFile()
-                .list((parent, name) -> name.contains("etcd-peers")
+                .list((_, name) -> name.contains("etcd-peers")
                         && !name.contains("witnesses")
                         && !name.contains(".start")
                         && !name.contains(".founded")

@@ -105,7 +105,7 @@ class RebuildIT extends WholeProgramTest {
         live.withoutInvariants();
         List<LabNode> sick = List.copyOf(live.running().subList(0, 2));
 
-        whileStopped(sick.get(0), first -> whileStopped(sick.get(1), second -> sick.forEach(Spoiling::damageDatabase)));
+        whileStopped(sick.get(0), _ -> whileStopped(sick.get(1), _ -> sick.forEach(Spoiling::damageDatabase)));
 
         Awaitility.await("both rebuilds").until(() -> sick.stream().allMatch(node -> node.dataSetAside() == 1));
         live.awaitConverged();
@@ -235,7 +235,7 @@ class RebuildIT extends WholeProgramTest {
     }
 
     private LiveGroup formed(LabGroup group) {
-        return formed(group, node -> {});
+        return formed(group, _ -> {});
     }
 
     private LiveGroup formed(LabGroup group, Consumer<LabNode> setUp) {

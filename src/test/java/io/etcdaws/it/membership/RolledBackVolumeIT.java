@@ -32,7 +32,7 @@ class RolledBackVolumeIT extends WholeProgramTest {
 
     @Test
     void aRolledBackMemberDoesNotVoteForOneThatLacksWrites() {
-        LiveGroup live = live(groupOf(3), node -> {}).formed();
+        LiveGroup live = live(groupOf(3), _ -> {}).formed();
         live.withoutInvariants();
         LabNode intact = live.running().get(0);
         LabNode rolledBack = live.running().get(1);
@@ -51,7 +51,7 @@ class RolledBackVolumeIT extends WholeProgramTest {
 
     @Test
     void anEmptiedMemberDoesNotVoteForOneThatMissedItsFirstStart() {
-        LiveGroup live = live(groupOf(3), node -> {});
+        LiveGroup live = live(groupOf(3), _ -> {});
         live.withoutInvariants();
         LabNode intact = live.group().node(0);
         LabNode behind = live.group().node(1);
@@ -76,7 +76,7 @@ class RolledBackVolumeIT extends WholeProgramTest {
 
     @Test
     void theAdvisedStepsAcceptARollbackOfAllVolumesToDifferentMoments() {
-        LiveGroup live = live(groupOf(3), node -> {}).formed();
+        LiveGroup live = live(groupOf(3), _ -> {}).formed();
         live.withoutInvariants();
         List<LabNode> nodes = live.running();
         for (LabNode node : nodes) {
@@ -100,7 +100,7 @@ class RolledBackVolumeIT extends WholeProgramTest {
 
     @Test
     void theAdvisedCommandAcceptsARollbackOfTheOnlyMember() {
-        LiveGroup live = live(groupOf(1), node -> {}).formed();
+        LiveGroup live = live(groupOf(1), _ -> {}).formed();
         live.withoutInvariants();
         LabNode node = live.running().get(0);
         node.etcdctl("put", "late/saved", "value").succeeded();
@@ -131,9 +131,9 @@ class RolledBackVolumeIT extends WholeProgramTest {
     private static void writeAndLosePower(List<LabNode> nodes) {
         LabGroup.awaitHealthy(nodes);
         for (int key = 0; key < WRITES; key++) {
-            nodes.get(0).etcdctl("put", "late/" + key, "value").succeeded();
+            nodes.getFirst().etcdctl("put", "late/" + key, "value").succeeded();
         }
-        double written = EtcdGateway.metric(nodes.get(0), "etcd_server_proposals_applied_total");
+        double written = EtcdGateway.metric(nodes.getFirst(), "etcd_server_proposals_applied_total");
         for (LabNode node : nodes) {
             Path note = Path.of(node.peersFile() + ".entry");
             Awaitility.await("the note")

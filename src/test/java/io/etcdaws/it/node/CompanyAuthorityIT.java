@@ -89,7 +89,7 @@ final class CompanyAuthorityIT {
 
         node.write(
                 PkiFile.NODE.path(),
-                new PemSection(node.read(PkiFile.NODE.path())).certificates().get(0));
+                new PemSection(node.read(PkiFile.NODE.path())).certificates().getFirst());
         awaitVerdict("root", false);
         commands.run("refresh");
         awaitVerdict("root", true);
@@ -105,7 +105,7 @@ final class CompanyAuthorityIT {
                     kind.name(),
                     "subjectAltName=IP:10.0.0.1,IP:127.0.0.1,DNS:localhost,DNS:" + CompanyAuthority.NAME);
             node.write(PkiFile.NODE.path(), leaf.trusted());
-            node.write(PkiFile.NODE_KEY.path(), leaf.keys().get(0));
+            node.write(PkiFile.NODE_KEY.path(), leaf.keys().getFirst());
             awaitVerdict(kind.name(), kind.refusal.isEmpty());
         }
     }

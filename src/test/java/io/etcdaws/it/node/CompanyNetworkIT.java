@@ -76,8 +76,7 @@ class CompanyNetworkIT extends WholeProgramTest {
                     .with("AWS_ENDPOINT_URL_STS", "https://aws.test:" + secure.port())
                     .run("snapshot", "list")
                     .succeeded();
-            ScriptedServer.Request listing =
-                    secure.requests().get(secure.requests().size() - 1);
+            ScriptedServer.Request listing = secure.requests().getLast();
             assertTrue(listing.header("Authorization").orElseThrow().contains("ASIAOFSTS"), listing::toString);
         }
     }

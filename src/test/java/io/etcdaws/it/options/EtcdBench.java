@@ -115,7 +115,7 @@ final class EtcdBench implements AutoCloseable {
         Processes.run("rm -rf " + directory.resolve("nodes"));
         if (moment == Moment.JOIN) {
             others.add(member(1, moment.members().subList(0, 1), 100));
-            others.get(0).awaitReadyOrExit();
+            others.getFirst().awaitReadyOrExit();
             // etcd joins only a cluster that has decided its version.
             awaitAnswer("etcdcluster\":\"3", "http://10.0.0.1:3380/version");
             awaitAnswer(

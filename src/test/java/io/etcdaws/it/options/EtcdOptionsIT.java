@@ -244,7 +244,7 @@ class EtcdOptionsIT {
 
     private static Observation withDatabase(Observation seen, DatabaseStatus database) {
         Map<HostAddress, PeerState> peers = new HashMap<>(seen.peers());
-        peers.replaceAll((address, state) ->
+        peers.replaceAll((_, state) ->
                 state instanceof PeerState.Serving it ? it.at(it.position().index(), database) : state);
         return seen.with(peers);
     }

@@ -69,7 +69,7 @@ class FailedInstancesIT extends WholeProgramTest {
 
     @Test
     void twoStoppedVotersOfThreeAreRecoveredWithTheDefaultLimit() {
-        RecoveringGroup group = recovering(3, node -> {});
+        RecoveringGroup group = recovering(3, _ -> {});
         writeMoreThanTheBackupHas(group);
         ControlledGroup emulatedGroup = group.live().group().cloud();
         emulatedGroup.setTerminateTimeout(UNTIL_TERMINATED);

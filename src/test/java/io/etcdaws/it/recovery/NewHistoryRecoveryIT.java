@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 class NewHistoryRecoveryIT extends RecoveringTest {
     @Test
     void theRecoveryRestoresTheNewHistory() {
-        RecoveringGroup group = recovering(groupOf(1), node -> {});
+        RecoveringGroup group = recovering(groupOf(1), _ -> {});
         group.live().withoutInvariants();
         LabNode node = group.node(0);
         Path volume = directory.resolve("volume");

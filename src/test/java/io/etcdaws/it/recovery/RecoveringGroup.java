@@ -89,7 +89,7 @@ public final class RecoveringGroup {
 
     public void replace(List<LabNode> lost) {
         lost.forEach(live::terminate);
-        lost.forEach(any -> live.join());
+        lost.forEach(_ -> live.join());
     }
 
     /** Leaves it to the emulated group to terminate these nodes, and to launch others. */

@@ -94,7 +94,7 @@ class RecoveryIT extends RecoveringTest {
         List<LabNode> lost = group.live().running();
         lost.forEach(group.live()::terminate);
         writes.stop();
-        lost.forEach(any -> group.live().join());
+        lost.forEach(_ -> group.live().join());
 
         JsonObject recovery = group.assertRecoveredFrom("backup", group.node(2));
         // EC2 gives whole seconds, and the last sign of life may be within that second.
@@ -109,7 +109,7 @@ class RecoveryIT extends RecoveringTest {
 
     @Test
     void aGroupOfOneWaitsIfItsBackupHadFailedAndRecoversIfItWasIdle() throws IOException {
-        RecoveringGroup group = recovering(groupOf(1), node -> {});
+        RecoveringGroup group = recovering(groupOf(1), _ -> {});
         awaitRecording(group);
         group.writeAndAwaitSign();
 

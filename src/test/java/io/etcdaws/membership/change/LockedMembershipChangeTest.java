@@ -99,7 +99,7 @@ class LockedMembershipChangeTest {
     void aPeerUrlIsInEffectOnlyIfTheMemberHasNoOther() {
         etcd.changeFailure = failure(Kind.TIMED_OUT);
         etcd.changesTakeEffect = false;
-        List<PeerUrl> both = List.of(MOVE_3.peerUrl(), voter(3).peerUrls().get(0));
+        List<PeerUrl> both = List.of(MOVE_3.peerUrl(), voter(3).peerUrls().getFirst());
         etcd.beforeChange = () -> etcd.put(new Member(voter(3).id(), "m3", both, voter(3).clientUrls(), false));
         assertInstanceOf(Overtaken.class, apply(MOVE_3));
     }

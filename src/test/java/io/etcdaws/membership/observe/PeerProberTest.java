@@ -43,7 +43,7 @@ class PeerProberTest {
 
     private EtcdClient client() {
         return (EtcdClient) Proxy.newProxyInstance(
-                EtcdClient.class.getClassLoader(), new Class<?>[] {EtcdClient.class}, (proxy, call, arguments) -> {
+                EtcdClient.class.getClassLoader(), new Class<?>[] {EtcdClient.class}, (_, call, arguments) -> {
                     if (throwing) {
                         throw new IllegalStateException("unforeseen");
                     }

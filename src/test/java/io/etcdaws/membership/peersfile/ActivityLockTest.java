@@ -86,8 +86,10 @@ class ActivityLockTest {
             lock.take().close();
 
             assertEquals(1, logged.list.size());
-            assertTrue(
-                    logged.list.get(0).getFormattedMessage().startsWith("another process has locked " + lock.path()));
+            assertTrue(logged.list
+                    .getFirst()
+                    .getFormattedMessage()
+                    .startsWith("another process has locked " + lock.path()));
         } finally {
             reset.run();
             logger.setLevel(null);

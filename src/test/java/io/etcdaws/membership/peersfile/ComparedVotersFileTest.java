@@ -55,6 +55,6 @@ class ComparedVotersFileTest {
     void takesMoreWordsAndNothingElse(String text, boolean readable) throws IOException {
         Files.writeString(directory.resolve("etcd-peers.witnesses"), text);
 
-        assertEquals(Optional.of(WITNESSES).filter(it -> readable), file().read());
+        assertEquals(Optional.of(WITNESSES).filter(_ -> readable), file().read());
     }
 }

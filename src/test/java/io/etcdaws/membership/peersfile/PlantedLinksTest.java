@@ -47,7 +47,7 @@ class PlantedLinksTest {
         EtcdStartLock lock = new EtcdStartLock(peersFile);
         try {
             lock.tryTake();
-        } catch (IOException refused) {
+        } catch (IOException _) {
             // The callers check what it has touched.
         }
         lock.allowStart(Instant.now());

@@ -17,7 +17,7 @@ abstract class ActorFixture extends ReconcilerFixture {
     final TestProbe<ActionOutcome> outcome = OneThread.KIT.createTestProbe();
 
     ActorRef<RoundObserver.Command> observer(Mode mode) {
-        var nobody = new RoundObserver.Subscribers(notice -> {}, group -> {});
+        var nobody = new RoundObserver.Subscribers(_ -> {}, _ -> {});
         ReconcilerPorts ports = ports(mode);
         return spawn(RoundObserver.create(
                 ports, spawn(ports.sources().metadataReader()), aws.ref(), progress, nobody, Optional.empty()));

@@ -41,7 +41,7 @@ final class FakePeers {
 
     EtcdClient client() {
         return (EtcdClient) Proxy.newProxyInstance(
-                EtcdClient.class.getClassLoader(), new Class<?>[] {EtcdClient.class}, (proxy, call, arguments) -> {
+                EtcdClient.class.getClassLoader(), new Class<?>[] {EtcdClient.class}, (_, call, arguments) -> {
                     if (call.getName().equals("recheck")) {
                         return recheck((EtcdEndpoint) arguments[0], (PeerState) arguments[1]);
                     }
@@ -80,6 +80,6 @@ final class FakePeers {
     }
 
     private CompletableFuture<PeerState> answerOf(HostAddress peer) {
-        return answers.computeIfAbsent(peer, unanswered -> new CompletableFuture<>());
+        return answers.computeIfAbsent(peer, _ -> new CompletableFuture<>());
     }
 }

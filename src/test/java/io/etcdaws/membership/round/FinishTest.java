@@ -62,7 +62,7 @@ class FinishTest extends PeriodicFixture {
         pass(INTERVAL);
         reconciler.tell(new Reconciler.Finish());
         assertEnded(ExitCode.DONE, "stopped");
-        queued.remove(0).run();
+        queued.removeFirst().run();
         assertFalse(files.locked);
     }
 }

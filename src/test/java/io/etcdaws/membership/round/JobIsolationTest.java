@@ -110,12 +110,12 @@ class JobIsolationTest extends PeriodicFixture {
                 new PeriodicMode.Parts(
                         Optional.empty(),
                         () -> savingIn("file:///second"),
-                        (settings, seenEarlier, outcome) -> {
+                        (settings, _, outcome) -> {
                             faulty.jobs.configure(context, faulty.parts(settings, clock));
                             return reconciler(Mode.PERIODIC, faulty.jobs, outcome);
                         },
                         faulty.jobs::stop,
-                        problem -> {},
+                        _ -> {},
                         Runnable::run),
                 savingIn("file:///first"),
                 result)));

@@ -26,7 +26,7 @@ class LastSnapshotSaverTest extends ActorFixture {
     private final Calls<Boolean, String> fromFiles = new Calls<>();
     private final TestProbe<LastSnapshotState.Attempt> attempts = OneThread.KIT.createTestProbe();
     private final ActorRef<LastSnapshotSaver.Command> saver = spawn(LastSnapshotSaver.create(
-            ports(Mode.PERIODIC), (seen, stopped) -> fromFiles.ask(stopped.isPresent()), attempts.ref()));
+            ports(Mode.PERIODIC), (_, stopped) -> fromFiles.ask(stopped.isPresent()), attempts.ref()));
 
     private static Observation terminating(int desired) {
         return Scene.running("a", "a leader, Terminating:Wait")
@@ -70,9 +70,9 @@ class LastSnapshotSaverTest extends ActorFixture {
         List<Runnable> queued = new ArrayList<>();
         disk = queued::add;
         saves(false).complete("saved");
-        queued.remove(0).run();
+        queued.removeFirst().run();
         OneThread.KIT.stop(saver);
-        queued.remove(0).run();
+        queued.removeFirst().run();
         assertEquals(List.of("start allowed", "etcd ended"), files.done);
         assertFalse(saves(true).isDone());
     }

@@ -153,7 +153,7 @@ class LifecycleHooksTest extends PeriodicFixture {
     @Test
     void completesTheHookOfAShutdownOnlyAfterItsLastSnapshotIsSaved() {
         Calls<Observation, String> saves = new Calls<>();
-        snapshots = Optional.of((seen, stopped) -> saves.ask(seen));
+        snapshots = Optional.of((seen, _) -> saves.ask(seen));
         converged();
         noticed(TerminationNotice.Kind.TERMINATING);
         pass(Duration.ZERO);
@@ -177,7 +177,7 @@ class LifecycleHooksTest extends PeriodicFixture {
 
     @Test
     void aShutdownStopsEtcdAfterItsSnapshotAndThenSavesItsFiles() {
-        snapshots = Optional.of((seen, stopped) -> {
+        snapshots = Optional.of((_, stopped) -> {
             files.done.add(stopped.isPresent() ? "files saved" : "stream saved");
             return CompletableFuture.completedFuture("saved");
         });

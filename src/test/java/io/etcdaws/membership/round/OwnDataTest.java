@@ -94,7 +94,7 @@ final class OwnDataTest extends ReconcilerFixture {
     void periodicModeAlsoSettlesIfAwsRefusesToAnswer() {
         start(Mode.PERIODIC);
         scanFails(Kind.UNREACHABLE);
-        assertTrue(rounds.get(0).settled());
+        assertTrue(rounds.getFirst().settled());
     }
 
     @Test
@@ -104,7 +104,7 @@ final class OwnDataTest extends ReconcilerFixture {
         PeersFileWriter.Write write = writer.expectMessageClass(PeersFileWriter.Write.class);
         assertEquals(
                 "i-0000000a=http://10.0.0.1:2380",
-                write.cluster().entries().get(0).toString());
+                write.cluster().entries().getFirst().toString());
         write.replyTo().tell(WRITTEN);
         assertDone();
     }
@@ -130,7 +130,7 @@ final class OwnDataTest extends ReconcilerFixture {
         startWithTag("c2 replaces c1");
         identified();
         scanFails(Kind.UNREACHABLE);
-        assertEquals(ExitCode.AWS, outcomes.get(0).exitCode());
+        assertEquals(ExitCode.AWS, outcomes.getFirst().exitCode());
     }
 
     @Test
@@ -195,7 +195,7 @@ final class OwnDataTest extends ReconcilerFixture {
         startWithTag("c1");
         identified();
         scanFails(Kind.UNREACHABLE);
-        assertEquals(ExitCode.AWS, outcomes.get(0).exitCode());
+        assertEquals(ExitCode.AWS, outcomes.getFirst().exitCode());
     }
 
     @Test
@@ -266,7 +266,7 @@ final class OwnDataTest extends ReconcilerFixture {
         start();
         aws.expectNoMessage(Duration.ZERO);
         files.lockedByAnother = false;
-        pass(PAUSES.get(0));
+        pass(PAUSES.getFirst());
         scanned(ALONE);
     }
 
@@ -313,7 +313,7 @@ final class OwnDataTest extends ReconcilerFixture {
     }
 
     private void assertDone() {
-        assertEquals(ExitCode.DONE, outcomes.get(0).exitCode());
+        assertEquals(ExitCode.DONE, outcomes.getFirst().exitCode());
         assertEquals(List.of("claimed for i-0000000a", "start allowed"), files.done);
     }
 }

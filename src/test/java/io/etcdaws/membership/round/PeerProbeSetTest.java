@@ -97,7 +97,7 @@ class PeerProbeSetTest {
 
     private EtcdEndpoint outside(String... clientUrls) {
         return addedBy(serving(1, A, member(3, "i-0000000c", "http://10.0.0.3:2380", clientUrls)))
-                .get(0);
+                .getFirst();
     }
 
     @Test

@@ -60,7 +60,7 @@ abstract class PeriodicFixture extends ReconcilerFixture {
     }
 
     RoundResult last() {
-        return rounds.get(rounds.size() - 1);
+        return rounds.getLast();
     }
 
     void noticed(TerminationNotice.Kind kind) {

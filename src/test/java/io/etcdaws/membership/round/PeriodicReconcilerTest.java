@@ -50,7 +50,7 @@ class PeriodicReconcilerTest extends PeriodicFixture {
         fileIsUnchanged();
         assertTrue(last().settled());
         assertFalse(last().converged());
-        scannedAfter(PAUSES.get(PAUSES.size() - 1), THREE_TAGGED);
+        scannedAfter(PAUSES.getLast(), THREE_TAGGED);
         fileIsUnchanged();
         assertTrue(last().decision().orElseThrow() instanceof Converged);
     }
@@ -68,7 +68,7 @@ class PeriodicReconcilerTest extends PeriodicFixture {
         apply.replyTo().tell(new ChangeOutcome.Changed(List.of(A, B), "removed"));
         scanned(tagged(2, instance(1), instance(2)));
         assertEquals(1, audits.size());
-        MembershipAuditRecord audit = audits.get(0);
+        MembershipAuditRecord audit = audits.getFirst();
         assertEquals("2027", audit.at().toString().substring(0, 4));
         assertEquals(List.of(A, B, C), audit.before());
         assertEquals(
@@ -223,7 +223,7 @@ class PeriodicReconcilerTest extends PeriodicFixture {
     @Test
     void theDecisionIsAComparisonAsLongAsTheVoteIsWithheld() {
         CompletableFuture<MemberDataComparison> comparison = new CompletableFuture<>();
-        comparer = Optional.of((seen, view) -> comparison.join());
+        comparer = Optional.of((_, _) -> comparison.join());
         converged();
         Member learner = new Member(C.id(), C.name(), C.peerUrls(), C.clientUrls(), true);
         List<Member> members = List.of(A, B, learner);

@@ -169,8 +169,8 @@ abstract class ReconcilerFixture {
                 .with("mode", mode)
                 .with("timeout", TIMEOUT)
                 .with("interval", INTERVAL)
-                .with("pollDelay", PAUSES.get(0))
-                .with("pollDelayMax", PAUSES.get(PAUSES.size() - 1))
+                .with("pollDelay", PAUSES.getFirst())
+                .with("pollDelayMax", PAUSES.getLast())
                 .with("refusalDelay", REFUSAL_DELAY)
                 .with("refusalDelayMax", REFUSAL_DELAY)
                 .with("refusals", REFUSALS)
@@ -208,7 +208,7 @@ abstract class ReconcilerFixture {
                 playedBy(writer),
                 Props.empty(),
                 withChangeCommand ? Optional.of(playedBy(changeCommand)) : Optional.empty(),
-                self -> playedBy(changer),
+                _ -> playedBy(changer),
                 _ -> CompletableFuture.completedFuture(null),
                 comparer,
                 groupActions,
@@ -355,7 +355,7 @@ abstract class ReconcilerFixture {
 
     RunResult assertEnded(ExitCode exitCode, String message) {
         assertEquals(1, outcomes.size());
-        RunResult outcome = outcomes.get(0);
+        RunResult outcome = outcomes.getFirst();
         assertEquals(exitCode, outcome.exitCode(), outcome.message());
         assertTrue(outcome.message().contains(message), outcome.message());
         return outcome;

@@ -47,7 +47,7 @@ class ReconcilerRoundsTest extends ReconcilerFixture {
         for (Duration pause : PAUSES) {
             scannedAfter(pause, group);
         }
-        expectPause(PAUSES.get(PAUSES.size() - 1));
+        expectPause(PAUSES.getLast());
         scanned(asMember());
         expectWrite(State.NEW);
     }

@@ -34,7 +34,7 @@ class ReconcilerSupervisorTest extends ReconcilerFixture {
 
     @Test
     void anObserverThatCrashesIsABug() {
-        endpoints = address -> {
+        endpoints = _ -> {
             throw new IllegalStateException("unforeseen");
         };
         start(ALONE);

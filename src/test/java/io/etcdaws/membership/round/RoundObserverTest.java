@@ -128,7 +128,7 @@ class RoundObserverTest extends ActorFixture {
         assertWaitsFor(FirstDecisionBlocker.AWS);
         scanned(ALONE);
         assertWaitsFor(FirstDecisionBlocker.PEERS);
-        disk = work -> {};
+        disk = _ -> {};
         etcd.answer(1, serving(1, A, A));
         assertWaitsFor(FirstDecisionBlocker.DISK);
     }
@@ -263,7 +263,7 @@ class RoundObserverTest extends ActorFixture {
                     second.ref().tell(probe);
                     return Behaviors.same();
                 })
-                .onSignal(PostStop.class, stopped -> {
+                .onSignal(PostStop.class, _ -> {
                     lives.add("stopped");
                     return Behaviors.same();
                 })

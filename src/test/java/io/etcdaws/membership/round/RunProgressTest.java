@@ -41,7 +41,7 @@ final class RunProgressTest extends ActorFixture {
 
     @Test
     void theDisk() {
-        disk = work -> {};
+        disk = _ -> {};
         spawn(Mode.ONCE);
         assertTimesOut(ExitCode.TIMED_OUT, "check the disk");
     }
@@ -62,7 +62,7 @@ final class RunProgressTest extends ActorFixture {
     @Test
     void theDiskAtTheStartOfARound() {
         spawn(Mode.ONCE);
-        disk = work -> {};
+        disk = _ -> {};
         identified();
         assertTimesOut(ExitCode.TIMED_OUT, "check the disk");
     }
@@ -82,7 +82,7 @@ final class RunProgressTest extends ActorFixture {
 
     @Test
     void thePeers() {
-        probers = peer -> Behaviors.ignore();
+        probers = _ -> Behaviors.ignore();
         start(PAIR);
         assertTimesOut(ExitCode.TIMED_OUT, "still asking etcd");
     }

@@ -158,7 +158,7 @@ final class SoleFounderTest extends ReconcilerFixture {
     }
 
     private void assertStarted() {
-        assertEquals(ExitCode.DONE, outcomes.get(0).exitCode());
+        assertEquals(ExitCode.DONE, outcomes.getFirst().exitCode());
         assertEquals(List.of("claimed for i-0000000a", "start allowed"), files.done);
     }
 }

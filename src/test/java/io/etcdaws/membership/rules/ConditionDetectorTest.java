@@ -287,7 +287,7 @@ class ConditionDetectorTest {
         assertEquals(
                 "FOREIGN_MEMBER FOREIGN_MEMBER OUTSIDE_GROUP VERSION_SKEW FEW_ZONES TAG_DIFFERS TAG_REFUSED",
                 found.stream().map(one -> one.kind().name()).collect(Collectors.joining(" ")));
-        assertTrue(found.get(0).message().startsWith("ape"));
+        assertTrue(found.getFirst().message().startsWith("ape"));
         assertTrue(found.stream()
                 .allMatch(one -> !one.fix().isEmpty() && !one.message().isBlank()));
     }

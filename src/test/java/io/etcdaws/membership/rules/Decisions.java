@@ -61,10 +61,7 @@ public final class Decisions {
     public static String inWords(Class<?> type) {
         return IN_WORDS.computeIfAbsent(
                 type,
-                first -> BETWEEN_WORDS
-                        .matcher(type.getSimpleName())
-                        .replaceAll(" ")
-                        .toLowerCase(Locale.ROOT));
+                _ -> BETWEEN_WORDS.matcher(type.getSimpleName()).replaceAll(" ").toLowerCase(Locale.ROOT));
     }
 
     /** The content of the peers file, if the decision has any. */

@@ -139,7 +139,7 @@ class FounderRulesTest {
                 new EarlierStart.Founding(new StartNote(Optional.empty(), "", "note"), note.equals("untouched"), false);
         Observation seen = Defaults.of(scene.observation())
                 .with("group.founders", writtenBy(stopped(begun, "a b c")))
-                .with("files.earlier.founding", Optional.of(founding).filter(any -> !note.equals("none")))
+                .with("files.earlier.founding", Optional.of(founding).filter(_ -> !note.equals("none")))
                 .build();
 
         assertEquals(decided, Decisions.kind(Decider.decide(seen, scene.policy())));

@@ -111,8 +111,8 @@ class HandMadeMembersTest {
 
         assertEquals(
                 "etcd1",
-                InstanceCardBuilder.of(scene.observation(), OptionalLong.empty(), any -> Optional.empty())
-                        .get(0)
+                InstanceCardBuilder.of(scene.observation(), OptionalLong.empty(), _ -> Optional.empty())
+                        .getFirst()
                         .facts()
                         .get("Member"));
     }

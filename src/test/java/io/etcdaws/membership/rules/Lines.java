@@ -76,8 +76,7 @@ public final class Lines {
     /** {@code a}, or {@code i-0000000a 10.0.0.9}: this node. */
     static LocalNode node(String line) {
         List<String> words = words(line, 1, 2, "<letter>, or <instance> <address>");
-        return new LocalNode(
-                instanceId(words.get(0)), address(words.get(words.size() - 1)), "eu-central-1", "eu-central-1a");
+        return new LocalNode(instanceId(words.get(0)), address(words.getLast()), "eu-central-1", "eu-central-1a");
     }
 
     /**
@@ -132,7 +131,7 @@ public final class Lines {
                 MemberId.parseDecimal(words.get(0)),
                 unnamed ? "" : words.get(1),
                 urls,
-                started ? List.of("http://" + urls.get(0).host().inUrl() + ":" + CLIENT_PORT) : List.of(),
+                started ? List.of("http://" + urls.getFirst().host().inUrl() + ":" + CLIENT_PORT) : List.of(),
                 flags.contains("learner"));
     }
 
@@ -198,7 +197,7 @@ public final class Lines {
                                 new FreeDiskSpace(words.contains("disk-full") ? 200_000_000 : Long.MAX_VALUE, true)),
                         words.contains("short_log") || words.contains("lost_entries"),
                         Optional.of(new StoppedMemberData.Noted(42, Optional.empty(), "/etc/etcd-peers.entry"))
-                                .filter(any -> words.contains("rolled-back")),
+                                .filter(_ -> words.contains("rolled-back")),
                         words.contains("other-version")
                                 ? Optional.of(new TrialStartResult(TrialStartResult.Outcome.FAILS, "3.3.27", "panic"))
                                 : Optional.empty(),
@@ -227,7 +226,7 @@ public final class Lines {
             case "update" -> new Update(member, peerUrl(words.get(2)));
             default -> throw new IllegalArgumentException("'" + words.get(0) + "' is none of promote, remove, update");
         };
-        return new Overdue(change, ago(words.get(words.size() - 1)));
+        return new Overdue(change, ago(words.getLast()));
     }
 
     /** {@code 10s}, {@code 5m} or {@code 1h}. */

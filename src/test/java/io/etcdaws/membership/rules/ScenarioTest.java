@@ -25,7 +25,7 @@ class ScenarioTest {
 
     @TestFactory
     Stream<DynamicTest> scenarios() {
-        File[] files = Objects.requireNonNull(FOLDER.listFiles((folder, name) -> name.endsWith(".conf")));
+        File[] files = Objects.requireNonNull(FOLDER.listFiles((_, name) -> name.endsWith(".conf")));
         return Arrays.stream(files).sorted().map(file -> {
             Scenario scenario = Scenario.read(file);
             return DynamicTest.dynamicTest(scenario.title(), file.toURI(), () -> check(scenario));

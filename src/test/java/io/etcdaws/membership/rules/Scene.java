@@ -577,7 +577,7 @@ public final class Scene {
         }
 
         String next() {
-            return left.remove(0);
+            return left.removeFirst();
         }
 
         boolean take(String word) {

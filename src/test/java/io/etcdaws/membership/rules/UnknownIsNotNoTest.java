@@ -129,7 +129,7 @@ class UnknownIsNotNoTest {
                             get(Fact.TAG),
                             unknown == Unknown.BACKUP ? "" : get(Fact.BACKUP),
                             unknown == Unknown.ONE_PEER),
-                    any -> surroundings());
+                    _ -> surroundings());
             Observation of = around.seen();
             DecisionPolicy policy = around.policy();
             Observation seen = new Observation(
@@ -147,9 +147,9 @@ class UnknownIsNotNoTest {
                             new StartFacts(
                                     stage,
                                     Optional.of(seen.self().id()),
-                                    Optional.of(seen.self()).filter(any -> unknown != Unknown.METADATA),
+                                    Optional.of(seen.self()).filter(_ -> unknown != Unknown.METADATA),
                                     seen.files(),
-                                    Optional.of(seen.group()).filter(any -> hasGroup),
+                                    Optional.of(seen.group()).filter(_ -> hasGroup),
                                     Map.of(),
                                     Optional.empty()),
                             policy)
@@ -221,7 +221,7 @@ class UnknownIsNotNoTest {
             StartNote note = unknown == Unknown.NOTE
                     ? new StartNote(Optional.empty(), "", "note")
                     : new StartNote(Optional.of(ClusterId.parseHex(cluster)), "unit", "note");
-            return Optional.of(note).filter(any -> get(Fact.NOTE).equals(kind.name()));
+            return Optional.of(note).filter(_ -> get(Fact.NOTE).equals(kind.name()));
         }
 
         private NextEtcdStart nextStart() {
@@ -286,7 +286,7 @@ class UnknownIsNotNoTest {
         }
 
         private static Optional<Exemption> when(boolean applies, Exemption exemption) {
-            return Optional.of(exemption).filter(any -> applies);
+            return Optional.of(exemption).filter(_ -> applies);
         }
     }
 

@@ -84,7 +84,7 @@ class ProblemTest {
                 Map.entry(ExternalCommand.replaceInstance(new InstanceId("i-00000002")), true));
 
         commands.forEach((command, loses) ->
-                assertEquals(loses, Fix.of("run", command).shown().get(0).losesData(), command::line));
+                assertEquals(loses, Fix.of("run", command).shown().getFirst().losesData(), command::line));
     }
 
     @Test
@@ -100,6 +100,6 @@ class ProblemTest {
                 "restart it. Run on that machine:",
                 Fix.on(List.of(), "restart it", ExternalCommand.RESTART_ETCD)
                         .lines()
-                        .get(0));
+                        .getFirst());
     }
 }

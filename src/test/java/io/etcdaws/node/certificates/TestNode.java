@@ -35,16 +35,16 @@ public final class TestNode {
     public Optional<String> ipv6Address = Optional.empty();
 
     /** The result of all programs but ip and chown. */
-    public Function<List<String>, ProgramRunner.Result> programs = command -> new ProgramRunner.Result(0, "", "");
+    public Function<List<String>, ProgramRunner.Result> programs = _ -> new ProgramRunner.Result(0, "", "");
 
-    public Function<Path, ProgramRunner.Result> chown = file -> new ProgramRunner.Result(0, "", "");
+    public Function<Path, ProgramRunner.Result> chown = _ -> new ProgramRunner.Result(0, "", "");
 
     public TestNode(Path root) {
-        machine = new Machine(root, (command, variables) -> {
+        machine = new Machine(root, (command, _) -> {
             calls.add(String.join(" ", command));
-            return switch (command.get(0)) {
-                case "ip" -> route(command.get(command.size() - 1));
-                case "chown" -> chown.apply(Path.of(command.get(command.size() - 1)));
+            return switch (command.getFirst()) {
+                case "ip" -> route(command.getLast());
+                case "chown" -> chown.apply(Path.of(command.getLast()));
                 default -> programs.apply(command);
             };
         });
@@ -122,7 +122,7 @@ public final class TestNode {
                 .forEach(it -> words.addAll(List.of("-addext", it)));
         PemSection made = new PemSection(openssl(words.toArray()));
         assertEquals(1, made.certificates().size(), made.text());
-        String content = made.trusted() + made.keys().get(0);
+        String content = made.trusted() + made.keys().getFirst();
         write("/root/" + name + ".pem", content);
         return new PemSection(content);
     }

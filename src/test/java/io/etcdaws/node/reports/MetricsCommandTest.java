@@ -52,7 +52,7 @@ class MetricsCommandTest {
         assertEquals(ExitCode.DONE, commandLines.run("metrics"));
         assertEquals("", commandLines.results());
         assertEquals(1, aws.server.requests().size());
-        ScriptedServer.Request request = aws.server.requests().get(0);
+        ScriptedServer.Request request = aws.server.requests().getFirst();
         assertTrue(request.header("Authorization").orElseThrow().contains("/eu-west-1/monitoring/"));
         for (String text : List.of("etcd-aws", "Group", "my-group", "Ready", "HasLeader", "Converged")) {
             assertTrue(request.body().contains(text), text);
@@ -132,7 +132,7 @@ class MetricsCommandTest {
         commandLines.environment.put(
                 "ETCD_LISTEN_METRICS_URLS", ScriptedServer.nowhere().toString());
         assertEquals(ExitCode.DONE, commandLines.run("metrics"));
-        assertTrue(aws.server.requests().get(0).body().contains("DataVolumeUsed"));
+        assertTrue(aws.server.requests().getFirst().body().contains("DataVolumeUsed"));
     }
 
     @Test

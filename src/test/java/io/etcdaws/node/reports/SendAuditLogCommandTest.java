@@ -97,7 +97,7 @@ class SendAuditLogCommandTest {
     @Test
     void aLineIsRepeatedUntilAwsAcceptsItAndOnlyThenRemembered() {
         List<Boolean> remembered = new CopyOnWriteArrayList<>();
-        aws.server.otherwise(request -> {
+        aws.server.otherwise(_ -> {
             remembered.add(Files.exists(cursor()));
             return remembered.size() < 3 ? FakeCloudWatch.answer(403, "{}") : FakeCloudWatch.answer(200, "{}");
         });

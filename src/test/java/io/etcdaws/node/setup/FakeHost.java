@@ -81,11 +81,11 @@ public final class FakeHost implements SetupHost.Opener, SetupHost.Cloud, SetupH
     }
 
     public void prints(String start, String output) {
-        on(start, command -> new Result(0, output, ""));
+        on(start, _ -> new Result(0, output, ""));
     }
 
     public void exits(String start, int code) {
-        on(start, command -> new Result(code, "", code == 0 ? "" : "it said no\n"));
+        on(start, _ -> new Result(code, "", code == 0 ? "" : "it said no\n"));
     }
 
     public Path write(String file, String content) throws IOException {
@@ -146,7 +146,7 @@ public final class FakeHost implements SetupHost.Opener, SetupHost.Cloud, SetupH
 
     @Override
     public Result run(List<String> command, Map<String, String> variables) throws IOException {
-        if (Set.of("tar", "sha256sum").contains(command.get(0))) {
+        if (Set.of("tar", "sha256sum").contains(command.getFirst())) {
             return new ChildProcessRunner(System.getenv()).run(command, variables);
         }
         String line = String.join(" ", command).replace(machine.root().toString(), "");
@@ -162,7 +162,9 @@ public final class FakeHost implements SetupHost.Opener, SetupHost.Cloud, SetupH
         }
         // A program of a release prints its own content.
         return new Result(
-                0, line.matches(".* --version|.*etcdctl version") ? Files.readString(Path.of(command.get(0))) : "", "");
+                0,
+                line.matches(".* --version|.*etcdctl version") ? Files.readString(Path.of(command.getFirst())) : "",
+                "");
     }
 
     @Override

@@ -37,7 +37,7 @@ class AwsGroupActionsTest extends AwsApiFixture {
     void recordsTheTagOnTheGroupAlone() {
         answer("CreateOrUpdateTags", autoScalingResult("CreateOrUpdateTags", ""));
         assertEquals("tagged group etcd with etcd-aws:cluster-id=cafe", get(act("CreateOrUpdateTags")));
-        Map<String, String> call = calls("CreateOrUpdateTags").get(0);
+        Map<String, String> call = calls("CreateOrUpdateTags").getFirst();
         assertEquals("etcd", call.get("Tags.member.1.ResourceId"));
         assertEquals("auto-scaling-group", call.get("Tags.member.1.ResourceType"));
         assertEquals("etcd-aws:cluster-id", call.get("Tags.member.1.Key"));
@@ -51,7 +51,7 @@ class AwsGroupActionsTest extends AwsApiFixture {
     void completesOrHoldsTheActionOfTheTransitionsHook(String action, String done) {
         answer(action, autoScalingResult(action, ""));
         assertEquals("the lifecycle action of hook 'etcd-launch' is " + done, get(act(action)));
-        Map<String, String> call = calls(action).get(0);
+        Map<String, String> call = calls(action).getFirst();
         assertEquals("etcd", call.get("AutoScalingGroupName"));
         assertEquals("etcd-launch", call.get("LifecycleHookName"));
         assertEquals("i-00000001", call.get("InstanceId"));
@@ -112,7 +112,7 @@ class AwsGroupActionsTest extends AwsApiFixture {
         Iterator<ScriptedServer.Answer> answers = List.of(
                         autoScalingError(400, "ResourceInUse", "in use"), autoScalingResult("CreateOrUpdateTags", ""))
                 .iterator();
-        answer("CreateOrUpdateTags", query -> answers.next());
+        answer("CreateOrUpdateTags", _ -> answers.next());
         assertTrue(BlockingAwsCall.await(settings.build(), () -> act("CreateOrUpdateTags"))
                 .startsWith("tagged"));
         assertEquals(2, calls("CreateOrUpdateTags").size());

@@ -115,7 +115,7 @@ class AwsGroupSourceTest extends AwsApiFixture {
     @Test
     void asksOnlyForWhatItNeedsAndSignsIt() {
         get(scan());
-        assertEquals("i-00000001", calls(SELF).get(0).get("InstanceIds.member.1"));
+        assertEquals("i-00000001", calls(SELF).getFirst().get("InstanceIds.member.1"));
         assertEquals("etcd", calls(GROUPS).get(0).get("AutoScalingGroupNames.member.1"));
         assertEquals(Set.of("instance-id=i-00000001", "instance-id=i-00000002"), ec2Filters());
         assertEquals(3, server.requests().size());

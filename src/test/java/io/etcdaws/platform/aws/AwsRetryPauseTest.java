@@ -20,7 +20,7 @@ class AwsRetryPauseTest {
         AwsRetryPause backoff = new AwsRetryPause(Duration.ofMillis(100), Duration.ofSeconds(5));
         RandomGenerator random = new SplittableRandom(7);
         LongSummaryStatistics waits = LongStream.range(0, 100_000)
-                .map(i -> backoff.after(failures, throttled, random).toMillis())
+                .map(_ -> backoff.after(failures, throttled, random).toMillis())
                 .summaryStatistics();
         assertEquals(shortest, waits.getMin());
         assertEquals(longest, waits.getMax());

@@ -57,7 +57,7 @@ class Ec2InstanceParserTest {
             int index, List<InstancePrivateIpAddress> ipv4, InstanceIpv6Address... ipv6) {
         return InstanceNetworkInterface.builder()
                 .attachment(it -> it.deviceIndex(index))
-                .privateIpAddress(ipv4.isEmpty() ? null : ipv4.get(0).privateIpAddress())
+                .privateIpAddress(ipv4.isEmpty() ? null : ipv4.getFirst().privateIpAddress())
                 .privateIpAddresses(ipv4)
                 .ipv6Addresses(ipv6)
                 .build();

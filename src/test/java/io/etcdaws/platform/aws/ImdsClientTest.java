@@ -51,7 +51,7 @@ class ImdsClientTest extends HttpFixture {
     @BeforeEach
     void serveImdsV2() {
         settings.set("metadata.endpoint", server.url());
-        server.on("PUT " + TOKEN, request -> text("se==cret" + token.incrementAndGet() + "\n"));
+        server.on("PUT " + TOKEN, _ -> text("se==cret" + token.incrementAndGet() + "\n"));
         serve(DOCUMENT, text(GOOD));
         List.of(IPV6, TARGET_STATE, SPOT_ACTION, REBALANCE).forEach(path -> serve(path, text(404, "<html>no</html>")));
     }
@@ -308,7 +308,7 @@ class ImdsClientTest extends HttpFixture {
         get(client.node());
         assertEquals(Optional.empty(), get(client.notice()), "there is no notice outside a group");
         assertEquals(List.of(TOKEN, DOCUMENT, TARGET_STATE, SPOT_ACTION, REBALANCE), pathsFrom(0));
-        assertEquals(Optional.of("10800"), server.requests().get(0).header("X-aws-ec2-metadata-token-ttl-seconds"));
+        assertEquals(Optional.of("10800"), server.requests().getFirst().header("X-aws-ec2-metadata-token-ttl-seconds"));
 
         token.incrementAndGet();
         assertEquals(Optional.empty(), get(client.notice()));

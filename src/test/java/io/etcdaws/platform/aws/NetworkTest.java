@@ -84,7 +84,7 @@ class NetworkTest extends HttpFixture {
         assertEquals(
                 "secure", get(fetch(through(proxy.port(), TestProxy.PASSWORD), "https://aws.test:" + secure.port())));
         assertEquals(List.of("CONNECT aws.test:" + secure.port()), proxy.asked());
-        assertEquals(Optional.empty(), secure.requests().get(0).header("Proxy-Authorization"));
+        assertEquals(Optional.empty(), secure.requests().getFirst().header("Proxy-Authorization"));
     }
 
     @Test
@@ -181,7 +181,7 @@ class NetworkTest extends HttpFixture {
         while (true) {
             try (Socket socket = new Socket()) {
                 socket.connect(server.getLocalSocketAddress(), 200);
-            } catch (SocketTimeoutException full) {
+            } catch (SocketTimeoutException _) {
                 return;
             }
         }
@@ -200,7 +200,7 @@ class NetworkTest extends HttpFixture {
         secure.on("POST /", StsAnswers.webIdentity("ASIA1", Instant.now().plusSeconds(30)));
         assertEquals("ASIA1", get(credentials.resolveIdentity()).accessKeyId());
         assertEquals(List.of("CONNECT aws.test:" + secure.port()), proxy.asked());
-        assertTrue(secure.asked().get(0).contains("Action=AssumeRoleWithWebIdentity"), secure.asked()::toString);
+        assertTrue(secure.asked().getFirst().contains("Action=AssumeRoleWithWebIdentity"), secure.asked()::toString);
 
         secure.on("POST /", StsAnswers.webIdentity("ASIA2", Instant.now().plusSeconds(3600)));
         await().until(() -> get(credentials.resolveIdentity()).accessKeyId().equals("ASIA2"));

@@ -115,7 +115,7 @@ class OffloadedCredentialsTest extends HttpFixture {
     /** The credentials of an instance role expire after hours, but periodic mode runs for days. */
     @Test
     void findsTheCredentialsOfTheInstanceRoleAndRenewsThemBeforeTheyExpire() {
-        server.on(ROLES, text("etcd")).on(ROLES + "etcd", request -> {
+        server.on(ROLES, text("etcd")).on(ROLES + "etcd", _ -> {
             Instant end = Instant.now().plusSeconds(4).truncatedTo(SECONDS);
             return text(ROLE.replace("2099-01-01T00:00:00Z", end.toString()));
         });

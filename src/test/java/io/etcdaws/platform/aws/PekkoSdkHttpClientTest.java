@@ -99,7 +99,7 @@ class PekkoSdkHttpClientTest extends HttpFixture {
 
     private Request received(SdkHttpFullRequest.Builder request, Content content) {
         get(execute(request, content, new Response()));
-        return server.requests().get(0);
+        return server.requests().getFirst();
     }
 
     private String assertUnreachable(URI url, String... words) {

@@ -84,8 +84,8 @@ final class EnvironmentFileTest {
         EnvironmentFile file = parse("A=1\r\n" + line + "\nZ=2");
         assertEquals(1, file.warnings().size());
         assertTrue(
-                file.warnings().get(0).startsWith("env, line 2 ")
-                        && !file.warnings().get(0).contains("secret"),
+                file.warnings().getFirst().startsWith("env, line 2 ")
+                        && !file.warnings().getFirst().contains("secret"),
                 file::toString);
         assertTrue(lines(file).containsAll(List.of("A=1", "Z=2")));
     }

@@ -70,7 +70,7 @@ final class EveryKeyTest {
 
         assertEquals(1, settings.warnings().size());
         assertTrue(
-                settings.warnings().get(0).matches(".*" + key + " is '1M'.*minutes or months.*"),
+                settings.warnings().getFirst().matches(".*" + key + " is '1M'.*minutes or months.*"),
                 settings.warnings()::toString);
         assertEquals(
                 key.equals("changes.retention"),

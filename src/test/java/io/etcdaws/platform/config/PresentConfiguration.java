@@ -107,7 +107,7 @@ public final class PresentConfiguration {
             sources.keys().stream()
                     .filter(reader::isGiven)
                     .forEach(key -> lines.add(variable + detail + " sets " + key));
-        } catch (ConfigurationException e) {
+        } catch (ConfigurationException _) {
             // Not a part of the interface.
         }
     }

@@ -55,7 +55,7 @@ final class TypedSettingsTest {
                 "HTTPS_PROXY",
                 "http://proxy.test:3128");
         Map<String, String> typed = new HashMap<>(clean);
-        typed.replaceAll((name, value) -> form.replace("%s", value));
+        typed.replaceAll((_, value) -> form.replace("%s", value));
         assertEquals(load(clean), load(typed));
     }
 

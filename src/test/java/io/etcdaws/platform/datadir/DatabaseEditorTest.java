@@ -46,7 +46,7 @@ class DatabaseEditorTest {
             random.ints(edits, 0, 4000).forEach(key -> {
                 byte[] value = new byte[random.nextInt(20) == 0 ? 2000 : random.nextInt(60)];
                 random.nextBytes(value);
-                next.put(key, Optional.of(ByteBuffer.wrap(value)).filter(any -> random.nextInt(3) > 0));
+                next.put(key, Optional.of(ByteBuffer.wrap(value)).filter(_ -> random.nextInt(3) > 0));
             });
             edit(next, true);
             assertHasExpectedEntries();
@@ -95,7 +95,7 @@ class DatabaseEditorTest {
             if (commits) {
                 editor.commit();
                 assertEquals(file.size() + added, Files.size(path));
-                edits.forEach((key, value) -> expected.compute(key, (same, old) -> value.orElse(null)));
+                edits.forEach((key, value) -> expected.compute(key, (_, _) -> value.orElse(null)));
             }
         }
     }

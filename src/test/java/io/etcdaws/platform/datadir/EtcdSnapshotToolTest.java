@@ -54,7 +54,7 @@ class EtcdSnapshotToolTest {
         byte[] whole = new DatabaseImage(Keys.EMPTY.write(Map.of("a", "1")), 0).toBytes();
         Path database = Files.write(directory.resolve("db"), isCutOff ? Arrays.copyOf(whole, 1024) : whole);
         EtcdSnapshotTool tool =
-                new EtcdSnapshotTool(Path.of("etcdutl"), command -> new ChildProcess.Ended(exitCode, output, ""));
+                new EtcdSnapshotTool(Path.of("etcdutl"), _ -> new ChildProcess.Ended(exitCode, output, ""));
 
         IOException failure = assertThrows(IOException.class, () -> tool.revision("it", database));
 
@@ -73,7 +73,7 @@ class EtcdSnapshotToolTest {
     })
     void tellsTheToolsOwnErrorFromOtherEnds(int exitCode, String output, String reason, boolean isOwn) {
         EtcdSnapshotTool tool =
-                new EtcdSnapshotTool(Path.of("etcdutl"), command -> new ChildProcess.Ended(exitCode, output, ""));
+                new EtcdSnapshotTool(Path.of("etcdutl"), _ -> new ChildProcess.Ended(exitCode, output, ""));
 
         EtcdProgramException failure = assertThrows(EtcdProgramException.class, () -> tool.defragment(Path.of("data")));
 

@@ -28,7 +28,7 @@ class FileErrorsTest {
         assertReported(file + ": a file with that name exists already", () -> Files.createDirectories(file));
         assertReported(file + ": not a directory", () -> {
             try (var children = Files.newDirectoryStream(file)) {
-                children.forEach(child -> {});
+                children.forEach(_ -> {});
             }
         });
         assertReported(directory + ": the directory is not empty", () -> Files.delete(directory));

@@ -75,10 +75,10 @@ class JobRunnerTest {
 
     @BeforeEach
     void start() {
-        jobs.start(JobEntry.of("count", parts -> new Counting()));
+        jobs.start(JobEntry.of("count", _ -> new Counting()));
         jobs.conditions.listen((started, ended) -> {
             started.forEach(it -> news.add(it.message()));
-            ended.forEach(it -> news.add("resolved"));
+            ended.forEach(_ -> news.add("resolved"));
         });
     }
 
@@ -106,7 +106,7 @@ class JobRunnerTest {
         roundAfter(Duration.ofSeconds(1));
         assertEquals(
                 "the job 'count' has failed: request 2 was denied",
-                jobs.conditions.all().get(0).message());
+                jobs.conditions.all().getFirst().message());
 
         action = () -> "done";
         roundAfter(RETRY);

@@ -24,7 +24,7 @@ class RetryTest {
 
     private IOException exhaust(Supplier<Retry> retry, boolean temporary) {
         return assertThrows(
-                IOException.class, () -> clock.run(() -> retry.get().call(this::failAfterASecond, e -> temporary)));
+                IOException.class, () -> clock.run(() -> retry.get().call(this::failAfterASecond, _ -> temporary)));
     }
 
     @Test
@@ -49,7 +49,7 @@ class RetryTest {
     @Test
     void endsWhenItIsCancelled() {
         Cancelling.assertEnds(Threads.start(
-                "retry", () -> Retry.after(List.of(Duration.ofDays(1))).call(this::failAfterASecond, e -> true)));
+                "retry", () -> Retry.after(List.of(Duration.ofDays(1))).call(this::failAfterASecond, _ -> true)));
         assertEquals(List.of(0L), seconds);
     }
 }

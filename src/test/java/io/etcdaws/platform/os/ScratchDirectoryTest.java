@@ -104,7 +104,7 @@ class ScratchDirectoryTest {
     static List<String> closeWhileTheLockReturns(Path parent) throws IOException {
         ScratchDirectory scratch = ScratchDirectory.in(parent);
         File lock = scratch.top().resolve("lock").toFile();
-        WatchedDisk disk = new WatchedDisk(parent, "", any -> assertDoesNotThrow(lock::createNewFile));
+        WatchedDisk disk = new WatchedDisk(parent, "", _ -> assertDoesNotThrow(lock::createNewFile));
         try (disk) {
             scratch.close();
         }

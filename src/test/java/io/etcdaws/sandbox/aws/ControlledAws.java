@@ -23,8 +23,8 @@ public final class ControlledAws extends EmulatedAws {
     private final Set<String> withSecondRole = ConcurrentHashMap.newKeySet();
     private final Map<String, Long> requests = new ConcurrentHashMap<>();
 
-    private volatile Function<String, EmulatedOutage> apiOutage = action -> EmulatedOutage.NONE;
-    private volatile Function<String, EmulatedOutage> metadataOutage = instance -> EmulatedOutage.NONE;
+    private volatile Function<String, EmulatedOutage> apiOutage = _ -> EmulatedOutage.NONE;
+    private volatile Function<String, EmulatedOutage> metadataOutage = _ -> EmulatedOutage.NONE;
 
     public ControlledAws(ActorSystem<?> system, EmulatedGroup emulatedGroup) {
         super(system, emulatedGroup);

@@ -86,7 +86,7 @@ class EmulatedAwsTest {
 
         List<String> reasons =
                 ec2.describeInstances(it -> it.instanceIds("i-00000001", "i-00000002")).join().reservations().stream()
-                        .map(it -> it.instances().get(0).stateTransitionReason())
+                        .map(it -> it.instances().getFirst().stateTransitionReason())
                         .toList();
 
         assertEquals(List.of("User initiated (2026-01-01 00:00:02 GMT)", ""), reasons);
@@ -107,7 +107,7 @@ class EmulatedAwsTest {
                 .describeAutoScalingGroups(it -> it.autoScalingGroupNames("a group & more"))
                 .join()
                 .autoScalingGroups()
-                .get(0);
+                .getFirst();
     }
 
     private void complete(String hook, String instance) {
@@ -121,7 +121,7 @@ class EmulatedAwsTest {
 
     private RawHttp metadata() {
         CompletionStage<String> url =
-                aws.serveMetadata(emulatedGroup.instances().get(0));
+                aws.serveMetadata(emulatedGroup.instances().getFirst());
         return new RawHttp(URI.create(url.toCompletableFuture().join()));
     }
 

@@ -63,7 +63,7 @@ class EmulatedGroupTest {
         emulatedGroup.impair("i-00000002", Duration.ofMinutes(3));
         assertEquals(List.of("1 InService running", "2 InService running", "3 InService running"), after(179));
         assertEquals(List.of("1 Terminating:Wait running", "2 InService running"), after(1).subList(0, 2));
-        assertEquals("1 Terminating:Wait running", after(299).get(0));
+        assertEquals("1 Terminating:Wait running", after(299).getFirst());
         after(1);
         assertEquals(
                 List.of("1  terminated", "2 InService running", "3 InService running", "4 Pending:Wait running"),
@@ -79,9 +79,9 @@ class EmulatedGroupTest {
         emulatedGroup.stop("i-00000001");
         emulatedGroup.stop("i-00000002");
         assertEquals(List.of("1 Terminating:Wait stopped", "2 Terminating:Wait stopped"), after(1).subList(0, 2));
-        assertEquals(stop, emulatedGroup.instances().get(0).endedAt().orElseThrow());
-        assertEquals("1 Terminating:Proceed shutting-down", after(600).get(0));
-        assertEquals(now, emulatedGroup.instances().get(0).endedAt().orElseThrow());
+        assertEquals(stop, emulatedGroup.instances().getFirst().endedAt().orElseThrow());
+        assertEquals("1 Terminating:Proceed shutting-down", after(600).getFirst());
+        assertEquals(now, emulatedGroup.instances().getFirst().endedAt().orElseThrow());
     }
 
     @Test

@@ -201,7 +201,7 @@ public final class AwsModel {
     public void tag(String cluster) {
         ClusterTag written = ClusterTag.parse(cluster);
         Optional<ClusterTag> before = tag.or(() -> founders);
-        tag.filter(any -> written.namesOnlyFounders()).ifPresent(overwritten::add);
+        tag.filter(_ -> written.namesOnlyFounders()).ifPresent(overwritten::add);
         founders = Optional.of(written).filter(ClusterTag::namesOnlyFounders);
         tag = Optional.of(written).filter(it -> !it.namesOnlyFounders());
         if (!before.equals(Optional.of(written))) {
@@ -586,7 +586,7 @@ public final class AwsModel {
                 .toList();
         int weight = weight();
         Map<InstanceId, Integer> weights = new HashMap<>();
-        instances.stream().filter(it -> weight > 1).forEach(it -> weights.put(it.id(), weight));
+        instances.stream().filter(_ -> weight > 1).forEach(it -> weights.put(it.id(), weight));
         history.add(new Moment(
                 world.time.now(),
                 new ScalingGroup(

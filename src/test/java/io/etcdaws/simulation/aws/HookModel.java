@@ -101,7 +101,7 @@ public final class HookModel {
     private Optional<Action> action(SimulatedInstance machine, LifecycleTransition hook) {
         return Optional.ofNullable(actions.get(machine))
                 .filter(action -> action.hook() == hook && action.state().equals(machine.lifecycle))
-                .filter(action -> machine.inGroup || machine.isWarm());
+                .filter(_ -> machine.inGroup || machine.isWarm());
     }
 
     /** Returns whether the instance was waiting at that hook. */

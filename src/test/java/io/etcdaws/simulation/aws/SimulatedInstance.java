@@ -261,8 +261,8 @@ public final class SimulatedInstance {
         return new MetadataAnnouncements(
                         Optional.of(target),
                         Optional.of(new SpotAction("terminate", Optional.empty()))
-                                .filter(it -> interrupted),
-                        Optional.of(new Rebalance(Optional.empty())).filter(it -> atRisk))
+                                .filter(_ -> interrupted),
+                        Optional.of(new Rebalance(Optional.empty())).filter(_ -> atRisk))
                 .notice();
     }
 

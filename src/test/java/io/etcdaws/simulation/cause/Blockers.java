@@ -128,7 +128,7 @@ record Blockers(Simulation world, SimulatedEtcd leader) {
         return Stream.concat(
                 Stream.of(
                         member.name().isEmpty()
-                                ? "at " + member.peerUrls().get(0).host()
+                                ? "at " + member.peerUrls().getFirst().host()
                                 : member.name()),
                 machineOf(member).stream().map(it -> it.id.value()));
     }
@@ -137,6 +137,7 @@ record Blockers(Simulation world, SimulatedEtcd leader) {
         return world.machines().stream()
                 .filter(it -> it.id.value().equals(member.name()) || it.givenName.equals(Optional.of(member.name())))
                 .findFirst()
-                .or(() -> world.machineAt(world.resolve(member.peerUrls().get(0).host())));
+                .or(() -> world.machineAt(
+                        world.resolve(member.peerUrls().getFirst().host())));
     }
 }

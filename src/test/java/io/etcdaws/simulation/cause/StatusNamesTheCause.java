@@ -77,7 +77,7 @@ public final class StatusNamesTheCause extends Invariant {
     private void judge(SimulatedInstance machine, List<Problem> problems, Set<String> before) {
         Set<String> blockers = new TreeSet<>(before);
         blockers.addAll(blockers());
-        String cause = problems.isEmpty() ? "nothing" : problems.get(0).text();
+        String cause = problems.isEmpty() ? "nothing" : problems.getFirst().text();
         world.note(machine.id.value(), "status begins with: " + cause);
         world.coverage.causes.judged.increment();
 

@@ -135,7 +135,7 @@ public final class AutomaticRecoveries extends Invariant {
             return;
         }
         returnable()
-                .filter(any -> !isStale(program, observedAt))
+                .filter(_ -> !isStale(program, observedAt))
                 .ifPresent(it -> fail(
                         "OnlyATerminatedClusterIsRecovered",
                         program + " replaces cluster " + it.cluster() + ", which could return: " + it.voters()));

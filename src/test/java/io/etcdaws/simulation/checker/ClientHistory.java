@@ -65,7 +65,7 @@ public final class ClientHistory {
                     String value = values.getOrDefault(key, "");
                     Optional<Done> last = done.stream()
                             .filter(it -> it.values.containsKey(key))
-                            .reduce((one, later) -> later);
+                            .reduce((_, later) -> later);
                     long since = last.or(() -> Optional.ofNullable(beginnings.get(cluster)))
                             .map(Done::revision)
                             .orElse(1L);
@@ -93,7 +93,7 @@ public final class ClientHistory {
         return acknowledged()
                 .filter(it -> it.at.isBefore(time))
                 .filter(it -> !it.cluster.equals(cluster) && it.at.isAfter(lastOwn))
-                .reduce((one, later) -> later)
+                .reduce((_, later) -> later)
                 .or(() -> of(cluster)
                         .filter(it -> it.at.isBefore(time) && it.revision > revision)
                         .findFirst());
@@ -103,7 +103,7 @@ public final class ClientHistory {
     Optional<Done> surplus(ClusterId cluster, long revision, Instant time) {
         return of(cluster)
                 .filter(it -> it.revision <= revision && it.sentAt.isAfter(time))
-                .reduce((one, later) -> later);
+                .reduce((_, later) -> later);
     }
 
     /** The writes that a cluster has lost, and the later ones that got their revisions. */

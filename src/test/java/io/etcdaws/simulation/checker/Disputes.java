@@ -55,9 +55,7 @@ public final class Disputes extends Invariant {
      * the time to compare, and must report the difference.
      */
     public Optional<Excuse> whyUnsettled(SimulatedEtcd leader) {
-        return seenBy(leader)
-                .whyUnsettled()
-                .filter(any -> world.steadiness.ofCluster() > COMPARED_AFTER && isReported());
+        return seenBy(leader).whyUnsettled().filter(_ -> world.steadiness.ofCluster() > COMPARED_AFTER && isReported());
     }
 
     private boolean isReported() {

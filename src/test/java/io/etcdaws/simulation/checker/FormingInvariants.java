@@ -66,13 +66,13 @@ public record FormingInvariants(Simulation world) {
 
         @Override
         public void observed(Program program, Observation seen) {
-            Map<InstanceId, Long> listed = listedAt.computeIfAbsent(program, any -> new HashMap<>());
+            Map<InstanceId, Long> listed = listedAt.computeIfAbsent(program, _ -> new HashMap<>());
             seen.group().instances().forEach(instance -> listed.put(instance.id(), program.roundBegan));
         }
 
         @Override
         public void wrote(Program program, String text) {
-            if (program.machine.data == null && !world.aws.wasTaggedFor(MAX_AGE, tag -> true)) {
+            if (program.machine.data == null && !world.aws.wasTaggedFor(MAX_AGE, _ -> true)) {
                 world.aws
                         .inGroup()
                         .filter(machine -> machine.hasData(it -> it.movedAway
@@ -186,7 +186,7 @@ public record FormingInvariants(Simulation world) {
         public void round(Program program, RoundResult round) {
             boolean forms = round.decision().orElse(null) instanceof WritePeersFile write
                     && write.reason().rule() == Rule.FORM_NEW_CLUSTER;
-            Set<String> seen = seenBy.computeIfAbsent(program, any -> new HashSet<>());
+            Set<String> seen = seenBy.computeIfAbsent(program, _ -> new HashSet<>());
             world.aws.tag.ifPresent(tag -> seen.removeAll(tag.replaced()));
             if (forms
                     && !seen.isEmpty()
@@ -209,7 +209,7 @@ public record FormingInvariants(Simulation world) {
             seen.peers().forEach((address, state) -> {
                 if (state instanceof MemberWithData member
                         && seen.group().findAt(address).isPresent()) {
-                    seenBy.computeIfAbsent(program, any -> new HashSet<>())
+                    seenBy.computeIfAbsent(program, _ -> new HashSet<>())
                             .add(member.cluster().toString());
                 }
             });

@@ -155,7 +155,7 @@ public final class LossCostsSeconds extends Invariant {
                         : survivorWith(one.entry).map(it -> it + " has");
                 boolean unseen = one.at > uncheckedSince.orElse(Long.MAX_VALUE)
                         && here.setAside.stream().noneMatch(data -> data.hasApplied(one.entry));
-                keeper.filter(it -> !world.excuses(Excuse.WRITE_DURING_RESTORE, unseen))
+                keeper.filter(_ -> !world.excuses(Excuse.WRITE_DURING_RESTORE, unseen))
                         .ifPresent(
                                 it -> world.fail(violated("the restored data lacks " + one.write + ", which " + it)));
             }

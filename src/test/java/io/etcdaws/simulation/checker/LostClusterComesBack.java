@@ -133,7 +133,8 @@ public final class LostClusterComesBack extends Invariant {
         boolean proofLasts =
                 plan.has(Option.SNAPSHOTS) && !plan.has(Option.EC2_OMITS_TIMES) && !plan.has(Kind.STOP_MAJORITY);
         boolean isUndisturbed = kinds.size() == 1
-                && survivors().allMatch(it -> it.bootedAt < plan.steps().get(0).at());
+                && survivors()
+                        .allMatch(it -> it.bootedAt < plan.steps().getFirst().at());
         // Each of them may have the newest data.
         boolean isOn = survivors().allMatch(it -> it.recovers)
                 && voters.stream().anyMatch(it -> it.recovers)

@@ -28,7 +28,7 @@ public final class MomentCounts {
     }
 
     private void count(String row, Outcome outcome) {
-        rows.computeIfAbsent(row, any -> new ConcurrentHashMap<>()).merge(outcome, 1L, Long::sum);
+        rows.computeIfAbsent(row, _ -> new ConcurrentHashMap<>()).merge(outcome, 1L, Long::sum);
     }
 
     public void print() {

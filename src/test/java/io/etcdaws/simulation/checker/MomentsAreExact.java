@@ -78,7 +78,8 @@ public final class MomentsAreExact extends Invariant {
             return PointInTime.LATEST;
         }
         Done write = done.get(from.nextInt(done.size()));
-        long since = Duration.between(done.get(0).at(), world.time.instant()).toMillis();
+        long since =
+                Duration.between(done.getFirst().at(), world.time.instant()).toMillis();
         return from.nextInt(3) == 0
                 ? PointInTime.atRevision(write.revision())
                 : PointInTime.at(world.time.instant().minusMillis(from.nextLong(since + 1)));
@@ -185,15 +186,15 @@ public final class MomentsAreExact extends Invariant {
                         () -> causes.excuseRolledBack(history
                                 .of(answer.cluster)
                                 .filter(it -> it.values().containsKey(key) && it.revision() <= answer.revision)
-                                .reduce((one, later) -> later)
+                                .reduce((_, later) -> later)
                                 .stream()))));
         if (point.revision().orElse(answer.revision) != answer.revision) {
-            found.add(new Mistake("that is another revision", any -> false, () -> false));
+            found.add(new Mistake("that is another revision", _ -> false, () -> false));
         }
         if (result.wrongValues() != 0 && !answer.question.acceptsSuspect()) {
             found.add(new Mistake(
                     "it has a member's wrong values",
-                    any -> false,
+                    _ -> false,
                     () -> causes.excuseWrongValues(answer, result.wrongValues())));
         }
         point.time().ifPresent(time -> {

@@ -78,7 +78,7 @@ public final class NoWaitHasCostTheQuorum extends Invariant {
                 .forEach(chance -> missed.merge(
                         chance,
                         new Missed(now, now, 1),
-                        (known, any) -> new Missed(known.first(), now, known.rounds() + 1)));
+                        (known, _) -> new Missed(known.first(), now, known.rounds() + 1)));
     }
 
     /** Whether it is this program's turn to make a safe change. An operator's pause, and wrong values, are reasons to wait. */

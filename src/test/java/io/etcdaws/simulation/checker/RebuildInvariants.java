@@ -75,9 +75,7 @@ public record RebuildInvariants(Simulation world) {
                         && machine.lastComparedVoters
                                 .filter(it -> it.of().member().equals(data.self))
                                 .isEmpty()) {
-                    wrongBefore
-                            .computeIfAbsent(data.self, any -> new HashSet<>())
-                            .addAll(holders);
+                    wrongBefore.computeIfAbsent(data.self, _ -> new HashSet<>()).addAll(holders);
                 }
             }
             wrongBefore.forEach((member, early) -> {
@@ -239,7 +237,7 @@ public record RebuildInvariants(Simulation world) {
         @Override
         public void sent(InFlight flight) {
             if (isRebuild(flight)) {
-                Set<MemberId> members = rebuilt.computeIfAbsent(flight.machine(), first -> new HashSet<>());
+                Set<MemberId> members = rebuilt.computeIfAbsent(flight.machine(), _ -> new HashSet<>());
                 flight.change().changedMember().ifPresent(members::add);
                 if (members.size() > 2) {
                     throw violated(flight + " is the third rebuild of this node");

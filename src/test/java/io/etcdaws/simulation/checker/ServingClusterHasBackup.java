@@ -51,10 +51,10 @@ public final class ServingClusterHasBackup extends Invariant {
             saved = 0;
             return;
         }
-        revisions.put(world.time.now(), voters.get(0).state().keys().revision());
+        revisions.put(world.time.now(), voters.getFirst().state().keys().revision());
         Map.Entry<Long, Long> due = revisions.floorEntry(world.time.now() - DUE_AFTER);
         if (due != null && due.getValue() > saved) {
-            check(voters.get(0).disk.cluster, due.getValue());
+            check(voters.getFirst().disk.cluster, due.getValue());
         }
     }
 

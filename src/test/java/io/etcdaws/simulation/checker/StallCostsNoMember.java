@@ -52,7 +52,7 @@ public final class StallCostsNoMember extends Invariant {
         if (seen == null) {
             return;
         }
-        Map<MemberId, Long> failing = failingSince.computeIfAbsent(program, any -> new HashMap<>());
+        Map<MemberId, Long> failing = failingSince.computeIfAbsent(program, _ -> new HashMap<>());
         seen.peers().values().stream()
                 .flatMap(peer -> peer.reportedMembers().stream())
                 .forEach(member -> failing.putIfAbsent(member.id(), program.roundBegan));
@@ -77,13 +77,13 @@ public final class StallCostsNoMember extends Invariant {
     private void countFailures(Program program, Observation seen, Map<MemberId, Long> failing) {
         failing.forEach((member, since) -> {
             worksSince.remove(Map.entry(program, member));
-            List<Long> began = failures.computeIfAbsent(Map.entry(program, member), any -> new ArrayList<>());
+            List<Long> began = failures.computeIfAbsent(Map.entry(program, member), _ -> new ArrayList<>());
             if (!began.contains(since)) {
                 began.add(since);
             }
         });
         seen.peers(PeerState.Serving.class).filter(PeerState.Serving::healthy).forEach(it -> {
-            MonotonicTime since = worksSince.computeIfAbsent(Map.entry(program, it.self()), any -> seen.now());
+            MonotonicTime since = worksSince.computeIfAbsent(Map.entry(program, it.self()), _ -> seen.now());
             if (seen.hasPassed(Program.REMOVE_AFTER, since)) {
                 failures.remove(Map.entry(program, it.self()));
             }
@@ -92,7 +92,7 @@ public final class StallCostsNoMember extends Invariant {
 
     private boolean flaps(Program program, Member member) {
         List<Long> began = failures.getOrDefault(Map.entry(program, member.id()), List.of());
-        return began.size() >= 3 && world.time.now() - began.get(0) >= Program.REMOVE_AFTER.toMillis();
+        return began.size() >= 3 && world.time.now() - began.getFirst() >= Program.REMOVE_AFTER.toMillis();
     }
 
     private boolean hasNoOtherReason(Decision made, Member member, SimulatedInstance machine, Observation seen) {

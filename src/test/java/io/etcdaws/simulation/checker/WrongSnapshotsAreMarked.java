@@ -68,7 +68,7 @@ public final class WrongSnapshotsAreMarked extends Invariant {
             long asking = world.time.now() - storedAt.getOrDefault(dataFile, world.time.now());
             if (world.steadiness.ofCluster() > Math.max(SOON, asking)
                     && world.steadiness.ofStore() > SOON
-                    && hasRightMajority(file, any -> true)
+                    && hasRightMajority(file, _ -> true)
                     && !excusesHiddenVoter(file)) {
                 requireMark(file);
             }
@@ -132,7 +132,7 @@ public final class WrongSnapshotsAreMarked extends Invariant {
                 provenAt.putIfAbsent(one.values, world.time.now());
                 wrong.stream()
                         .filter(file -> StoredDates.of(world).isSavedBy(file, one.member))
-                        .filter(file -> !(hasRightMajority(file, any -> true) && excusesHiddenVoter(file)))
+                        .filter(file -> !(hasRightMajority(file, _ -> true) && excusesHiddenVoter(file)))
                         .forEach(this::requireMark);
             }
         }
@@ -147,7 +147,7 @@ public final class WrongSnapshotsAreMarked extends Invariant {
                 .toList();
         inMinoritySince.keySet().retainAll(minority);
         for (SimulatedEtcd process : minority) {
-            long since = inMinoritySince.computeIfAbsent(process, any -> now);
+            long since = inMinoritySince.computeIfAbsent(process, _ -> now);
             if (Math.min(now - since, world.steadiness.ofCluster()) > PROVEN_AFTER) {
                 inMinoritySince.remove(process);
                 world.note("checker", "the node of " + process.machine + " had the time to prove its values wrong");

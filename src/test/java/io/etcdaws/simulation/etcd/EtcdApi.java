@@ -159,7 +159,7 @@ public final class EtcdApi {
     /** A read through a quorum. A new leader answers none before it has committed an entry of its term. */
     public Optional<ChangeSource.Confirmed> confirmed(SimulatedEtcd process) {
         return etcd.liveLeader(process)
-                .filter(leader -> process.serves() && process.voter() && !alarm)
+                .filter(_ -> process.serves() && process.voter() && !alarm)
                 .filter(leader -> leader.disk.committed != null && leader.disk.committed.term() == leader.disk.term)
                 .map(leader -> new ChangeSource.Confirmed(
                         process.disk.cluster, leader.state().keys().revision()));

@@ -118,7 +118,7 @@ public final class EtcdModel {
     /** The first entry of a new cluster, shared by all its initial members. */
     public Entry root(ClusterState state) {
         return roots.computeIfAbsent(
-                state.cluster(), id -> new Entry(null, state.members().size(), 1, state));
+                state.cluster(), _ -> new Entry(null, state.members().size(), 1, state));
     }
 
     public void start(SimulatedInstance machine, String name) {

@@ -77,7 +77,7 @@ final class ModelledEtcd extends CalibratedEtcd implements EtcdModel.Watcher {
         if (!answer.isDone()) {
             return "hangs";
         }
-        return answer.handle((list, failure) -> failure == null
+        return answer.handle((_, failure) -> failure == null
                         ? "done"
                         : String.valueOf(EtcdException.of(failure).getMessage()).replace("etcdserver: ", ""))
                 .join();

@@ -155,7 +155,7 @@ final class RealEtcd extends CalibratedEtcd {
                     .atMost(Duration.ofMillis(PATIENCE))
                     .until(condition);
             return true;
-        } catch (ConditionTimeoutException e) {
+        } catch (ConditionTimeoutException _) {
             return false;
         }
     }

@@ -72,7 +72,7 @@ record DiskPort(Simulation world, Program program) implements PeersFile, LocalFi
     @Override
     public Optional<String> content() {
         return Optional.ofNullable(program.machine.peersFile)
-                .filter(any -> !has(LocalReadFault.PEERS_FILE_FAILS))
+                .filter(_ -> !has(LocalReadFault.PEERS_FILE_FAILS))
                 .map(text -> has(LocalReadFault.PEERS_FILE_IS_CUT_SHORT) ? text.substring(0, text.length() / 3) : text);
     }
 
@@ -155,7 +155,7 @@ record DiskPort(Simulation world, Program program) implements PeersFile, LocalFi
 
     private Optional<StoppedMemberData> stopped() {
         return Optional.ofNullable(program.machine.data)
-                .filter(data -> program.machine.etcd == null
+                .filter(_ -> program.machine.etcd == null
                         && data(program.machine).identity().isPresent())
                 .map(data -> new StoppedMemberData(
                         new Identity(data.self, data.cluster),
@@ -177,7 +177,7 @@ record DiskPort(Simulation world, Program program) implements PeersFile, LocalFi
                 : Optional.of(new StoppedMemberData.Noted(
                         entry == null || unread ? 0 : entry,
                         Optional.of(unread ? "the note cannot be read" : "it is no longer on its volume")
-                                .filter(any -> moved || unread),
+                                .filter(_ -> moved || unread),
                         "/etc/sysconfig/etcd-peers.entry"));
     }
 
@@ -189,7 +189,7 @@ record DiskPort(Simulation world, Program program) implements PeersFile, LocalFi
     public void tryData() {
         SimulatedInstance machine = program.machine;
         machine.trial = stopped()
-                .filter(data -> justStarted() && machine.startedWith == machine.data)
+                .filter(_ -> justStarted() && machine.startedWith == machine.data)
                 .map(data -> new StartFaults(world).trial(machine, data));
     }
 
@@ -197,10 +197,10 @@ record DiskPort(Simulation world, Program program) implements PeersFile, LocalFi
     public StoppedEtcdExamination examine() {
         SimulatedInstance machine = program.machine;
         Optional<TrialStartResult> trial =
-                stopped().filter(data -> machine.startedWith == machine.data).flatMap(data -> machine.trial);
+                stopped().filter(_ -> machine.startedWith == machine.data).flatMap(_ -> machine.trial);
         // Only periodic mode may read the journal.
         Optional<String> error =
-                machine.etcdError.filter(it -> program.isPeriodic() && machine.etcd == null && justStarted());
+                machine.etcdError.filter(_ -> program.isPeriodic() && machine.etcd == null && justStarted());
         long rebuilds = machine.rebuilt.stream()
                 .filter(member -> !machine.hasDataOf(member))
                 .count();
@@ -235,7 +235,7 @@ record DiskPort(Simulation world, Program program) implements PeersFile, LocalFi
                 ? OptionalLong.empty()
                 : OptionalLong.of(Stream.concat(
                                 Stream.ofNullable(machine.data),
-                                machine.setAside.stream().reduce((earlier, later) -> later).stream())
+                                machine.setAside.stream().reduce((_, later) -> later).stream())
                         .filter(it -> it.cluster.equals(cluster) && !it.damaged && !it.movedAway)
                         .mapToLong(it -> keysOf(it).revision())
                         .max()

@@ -98,12 +98,12 @@ public final class DryRun extends SimulatedPorts {
                                     Threads.wallClock(),
                                     present,
                                     RevisionAtTimeFinder.FOR_THE_RECORDER,
-                                    line -> {})
+                                    _ -> {})
                             .revision()
                     : point.revision().orElseThrow();
             KeyDifference difference = KeyDifference.find(
-                    new KeyDifference.Request(KEYS, revision, true, false), etcd, backup, scratch, line -> {});
-            new UndoWriter(etcd, line -> {}).apply(difference);
+                    new KeyDifference.Request(KEYS, revision, true, false), etcd, backup, scratch, _ -> {});
+            new UndoWriter(etcd, _ -> {}).apply(difference);
             world.moments.check(
                     new MomentsAreExact.Answer(
                             UNDO, question, state.cluster(), revision, difference.source(), StoredDates.of(world)),

@@ -117,7 +117,7 @@ class EtcdPort implements EtcdClient {
         world.changed();
         long until = answeredUntil();
         return this.<List<Member>>ask(via, member -> world.api.change(member, change, Optional.of(flight), until))
-                .whenComplete((list, failure) -> world.inFlight.remove(flight));
+                .whenComplete((_, _) -> world.inFlight.remove(flight));
     }
 
     private Member listed(EtcdEndpoint via, Member known) {

@@ -72,7 +72,7 @@ public final class JobPorts
         this.world = world;
         this.program = program;
         this.clock = clock;
-        conditions.listen((begun, ended) -> conditionsChanged(begun));
+        conditions.listen((begun, _) -> conditionsChanged(begun));
     }
 
     @Override
@@ -103,9 +103,9 @@ public final class JobPorts
     /** Each time, a setting has changed. On some nodes it is one of the backup, whose jobs then begin anew. */
     private Settings load() {
         loads++;
-        Optional<URI> location = Optional.of(URI.create("s3://bucket")).filter(it -> world.plan.has(Option.SNAPSHOTS));
+        Optional<URI> location = Optional.of(URI.create("s3://bucket")).filter(_ -> world.plan.has(Option.SNAPSHOTS));
         Optional<Duration> recording =
-                DEFAULTS.backup().changes().interval().filter(it -> world.plan.has(Option.RECORDING));
+                DEFAULTS.backup().changes().interval().filter(_ -> world.plan.has(Option.RECORDING));
         Duration interval = world.plan.has(Option.RARE_SNAPSHOTS)
                 ? DEFAULTS.backup().snapshots().interval()
                 : SNAPSHOT_INTERVAL;
@@ -117,7 +117,7 @@ public final class JobPorts
                         new Settings.SnapshotPart(
                                 location, interval, Optional.of(endpoint), Optional.empty(), Optional.empty()))
                 .with("backup.changes", new Settings.ChangesPart(recording, Optional.of(RETENTION)))
-                .with("backup.recoverAfter", Optional.of(RECOVER_AFTER).filter(any -> program.machine.recovers))
+                .with("backup.recoverAfter", Optional.of(RECOVER_AFTER).filter(_ -> program.machine.recovers))
                 .with("backup.maxLoss", world.plan.maxLoss())
                 .build();
     }
@@ -126,7 +126,7 @@ public final class JobPorts
         return new JobRegistry.Parts(
                 settings,
                 new MaintenancePort(world, program),
-                new LazySnapshotStore(seen -> world.store.portOf(program)),
+                new LazySnapshotStore(_ -> world.store.portOf(program)),
                 this::drill,
                 () -> new RecoveryRun(world, program),
                 new JobRegistry.LocalStores(this, this, this::keepVerdict, this),

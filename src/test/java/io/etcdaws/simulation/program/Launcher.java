@@ -76,7 +76,7 @@ public final class Launcher {
         for (Member other : disk.members()) {
             if (disk.committed != null && !other.id().equals(disk.self)) {
                 disk.committed = disk.committed.then(
-                        disk.term, state -> state.changed(new MembershipChange.Remove(other), url -> other.id()));
+                        disk.term, state -> state.changed(new MembershipChange.Remove(other), _ -> other.id()));
                 disk.last = disk.committed;
             }
         }
@@ -184,7 +184,7 @@ public final class Launcher {
             Map<String, List<PeerUrl>> urls = new TreeMap<>();
             for (String entry : list.split(",", -1)) {
                 int equals = entry.indexOf('=');
-                urls.computeIfAbsent(entry.substring(0, equals), any -> new ArrayList<>())
+                urls.computeIfAbsent(entry.substring(0, equals), _ -> new ArrayList<>())
                         .add(PeerUrl.parse(entry.substring(equals + 1)));
             }
             return Optional.of(new PeersFileText(

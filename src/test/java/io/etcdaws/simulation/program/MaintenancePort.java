@@ -84,7 +84,7 @@ public final class MaintenancePort extends EtcdPort implements MaintenanceClient
                                         member.state().keys().revision(),
                                         EtcdStream.snapshot(
                                                 member, Duration.ofMillis(random.nextLong(200, LONGEST_SNAPSHOT))))))
-                .thenApply(it -> it.getValue().timed(Optional.of(asked).filter(any -> it.getKey()), wallClock()));
+                .thenApply(it -> it.getValue().timed(Optional.of(asked).filter(_ -> it.getKey()), wallClock()));
     }
 
     private boolean isCurrent(SimulatedEtcd member) {
@@ -132,8 +132,7 @@ public final class MaintenancePort extends EtcdPort implements MaintenanceClient
         if (writesAtNextSample && own != null && !of.address().equals(own.address())) {
             writesAtNextSample = false;
             world.note(program.machine.id.value(), "a client writes between two samples of its revision");
-            return ask(of, any -> world.clients.write(own).toCompletableFuture())
-                    .thenCompose(written -> status(of));
+            return ask(of, _ -> world.clients.write(own).toCompletableFuture()).thenCompose(_ -> status(of));
         }
         return read(
                 of,
@@ -282,7 +281,7 @@ public final class MaintenancePort extends EtcdPort implements MaintenanceClient
 
             @Override
             public long usersVersion(OptionalLong last) {
-                return EtcdException.await(read(via, member -> 2L));
+                return EtcdException.await(read(via, _ -> 2L));
             }
 
             @Override
@@ -314,7 +313,7 @@ public final class MaintenancePort extends EtcdPort implements MaintenanceClient
         HostAddress to = world.resolve(via.address());
         Optional<SimulatedEtcd> member = world.etcd.at(to).filter(SimulatedEtcd::serves);
         if (!program.alive() || world.calls.lost + world.calls.slow > 0 || member.isEmpty() || !reachable(to)) {
-            return super.ask(via, question).whenComplete((answer, failure) -> {
+            return super.ask(via, question).whenComplete((_, failure) -> {
                 if (failure != null) {
                     program.maintenanceFailedAt = world.time.now();
                 }

@@ -202,7 +202,7 @@ public final class Program {
     }
 
     private void continueWith(Observation seen, Function<Observation, Runnable> work) {
-        var unused = Threads.start("command", () -> work.apply(seen))
+        var _ = Threads.start("command", () -> work.apply(seen))
                 .result()
                 .whenComplete((print, failure) -> deliver(() -> {
                     die();
@@ -246,7 +246,7 @@ public final class Program {
                 mode == Mode.PLAN
                         ? EarlierBackupSource.UNUSED
                         : new EarlierBackupSearch(
-                                self -> world.store.portOf(this),
+                                _ -> world.store.portOf(this),
                                 AWS_SETTINGS.calls().timeout()));
     }
 
@@ -274,7 +274,7 @@ public final class Program {
                 REMOVE_AFTER,
                 machine.givenUp,
                 Optional.of(new DecisionPolicy.RestoreFrom(OldBackup.URL, false))
-                        .filter(any -> world.plan.has(Option.RESTORE_FROM)),
+                        .filter(_ -> world.plan.has(Option.RESTORE_FROM)),
                 mode == Mode.PERIODIC
                         ? Optional.of(Defaults.PERIODIC
                                 .with("learnerTimeout", LEARNER_TIMEOUT)

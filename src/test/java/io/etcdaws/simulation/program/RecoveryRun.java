@@ -61,7 +61,7 @@ final class RecoveryRun extends SimulatedPorts implements RestorePortsProvider {
         world.each(invariant -> invariant.restores(data.cluster, false, taggedAt));
         world.moments.placed(data);
         world.recoveryFaults.placed(program);
-        world.losses.placed(Objects.requireNonNull(data.committed), machine, any -> false, OptionalLong.empty());
+        world.losses.placed(Objects.requireNonNull(data.committed), machine, _ -> false, OptionalLong.empty());
     }
 
     @Override

@@ -145,7 +145,7 @@ final class RestoreDisk implements RestoreTargetData {
         ClusterState state = files.restoredState().withKeys(image.keys());
         DataDisk data = new DataDisk(
                 state.cluster(),
-                state.members().get(0).id(),
+                state.members().getFirst().id(),
                 List.of(),
                 world.etcd.root(state).then(1, same -> same));
         data.wrongValues = image.wrongValues();

@@ -79,8 +79,8 @@ public final class RestoreRun extends SimulatedPorts {
                 .map(it -> it.invocation.request().source())
                 .filter(DataName.OfSnapshot.class::isInstance)
                 .map(DataName::toString)
-                .or(() -> world.store.lastSnapshot().filter(any -> seesLeader))
-                .filter(any -> replace && until.isLatest());
+                .or(() -> world.store.lastSnapshot().filter(_ -> seesLeader))
+                .filter(_ -> replace && until.isLatest());
         RestoreRun run =
                 new RestoreRun(world, machine, new Purpose(request(snapshot.orElse("latest"), until, replace, false)));
         run.purpose.goesBack |= snapshot.isPresent();
@@ -127,7 +127,7 @@ public final class RestoreRun extends SimulatedPorts {
         try {
             new BootstrapRestore(ports(), this::tool, target(files.directory, files), purpose.invocation)
                     .run()
-                    .ifPresent(any -> world.coverage.acted("began with a backup"));
+                    .ifPresent(_ -> world.coverage.acted("began with a backup"));
             machine.unfinished = Optional.empty();
             return "is done";
         } catch (CommandFailedException | IOException e) {
@@ -138,7 +138,7 @@ public final class RestoreRun extends SimulatedPorts {
                     ? new Purpose(purpose.invocation)
                     : purpose;
             next.goesBack = !next.isFirst;
-            machine.unfinished = machine.unfinished.map(any -> next);
+            machine.unfinished = machine.unfinished.map(_ -> next);
             if (!world.store.hasSnapshot()) {
                 world.time.after(RUN_AGAIN, () -> new RestoreRun(world, machine, next).start());
             }

@@ -108,12 +108,12 @@ abstract class SimulatedPorts
     @Override
     public Optional<SnapshotRepository> snapshots(Observation seen) {
         return Optional.of(SnapshotRepository.of(store(), seen.group().name()))
-                .filter(it -> world.plan.has(Plan.Option.SNAPSHOTS));
+                .filter(_ -> world.plan.has(Plan.Option.SNAPSHOTS));
     }
 
     @Override
     public Optional<URI> configuredLocation() {
-        return Optional.of(URI.create("s3://bucket")).filter(it -> world.plan.has(Plan.Option.SNAPSHOTS));
+        return Optional.of(URI.create("s3://bucket")).filter(_ -> world.plan.has(Plan.Option.SNAPSHOTS));
     }
 
     @Override
@@ -143,7 +143,7 @@ abstract class SimulatedPorts
 
     @Override
     public ChangeReplayer replay(EtcdSnapshotTool tool) {
-        return new ChangeReplayer(tool, (directory, lastEntry, expected, hash) -> {
+        return new ChangeReplayer(tool, (directory, _, _, hash) -> {
             pass(500);
             return ToolsModel.applyLog(directory, hash.map(RecordedKeyHash::revision));
         });
@@ -209,13 +209,13 @@ abstract class SimulatedPorts
                                 .confirmed(member)
                                 .filter(it ->
                                         it.revision() == member.state().keys().revision())
-                                .map(it -> Threads.wallClock()),
+                                .map(_ -> Threads.wallClock()),
                         Threads.wallClock());
     }
 
     @Override
     public SnapshotConfirmer confirmer(Observation seen) {
-        return any -> new SnapshotConfirmation.Unconfirmed("a simulated restore asks for no hashes");
+        return _ -> new SnapshotConfirmation.Unconfirmed("a simulated restore asks for no hashes");
     }
 
     @Override

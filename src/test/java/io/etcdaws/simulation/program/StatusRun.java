@@ -45,7 +45,7 @@ public final class StatusRun {
     public StatusRun(Simulation world, SimulatedInstance machine, Consumer<List<Problem>> printed) {
         this.world = world;
         this.machine = machine;
-        this.observer = new Program(world, machine, Mode.PLAN, any -> {});
+        this.observer = new Program(world, machine, Mode.PLAN, _ -> {});
         observer.afterObserving = seen -> {
             List<Problem> problems = problems(seen);
             return () -> printed.accept(problems);
@@ -97,7 +97,7 @@ public final class StatusRun {
                     ? PeriodicModeState.NOT_USED
                     : PeriodicModeState.ended(DecisionPolicy.Role.MEMBER, "/etc/sysconfig/etcd-peers.periodic");
         }
-        Program program = machine.periodic().get(0);
+        Program program = machine.periodic().getFirst();
         if (program.pausedSince(world.time.now())) {
             return PeriodicModeState.silent("127.0.0.1:2378");
         }

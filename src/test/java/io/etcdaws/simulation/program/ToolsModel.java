@@ -60,7 +60,7 @@ public final class ToolsModel {
         ClusterState state = Launcher.PeersFileText.parse(peers).orElseThrow().initial();
         MemberFiles files =
                 MemberFiles.in(Files.createDirectory(Path.of(Objects.requireNonNull(options.get("--data-dir")))));
-        files.create(state.members().get(0).id(), state.cluster(), new DatabaseImage(keys, image.wrongValues()));
+        files.create(state.members().getFirst().id(), state.cluster(), new DatabaseImage(keys, image.wrongValues()));
         Files.writeString(files.peers(), peers);
     }
 
@@ -89,7 +89,9 @@ public final class ToolsModel {
     private static Map<String, String> valuesOf(ByteString transaction) throws IOException {
         Map<String, String> values = new HashMap<>();
         for (ByteString put : fields(transaction, 2, 2)) {
-            values.put(fields(put, 1).get(0).utf8String(), fields(put, 2).get(0).utf8String());
+            values.put(
+                    fields(put, 1).getFirst().utf8String(),
+                    fields(put, 2).getFirst().utf8String());
         }
         fields(transaction, 2, 3, 1).forEach(deleted -> values.put(deleted.utf8String(), ""));
         return values;

@@ -34,7 +34,7 @@ public final class Fibers implements Threads.Scheduler, AutoCloseable {
     }
 
     /** Is told the name of each new fiber. */
-    public Consumer<String> started = name -> {};
+    public Consumer<String> started = _ -> {};
 
     private final VirtualTime time;
     private final List<Fiber> fibers = new ArrayList<>();
@@ -66,7 +66,7 @@ public final class Fibers implements Threads.Scheduler, AutoCloseable {
             int turn = ++fiber.turn;
             VirtualTime.Event timeout = time.after(waits ? Math.max(1, limit.toMillis()) : 0, () -> fiber.wake(turn));
             CompletionStage<?> stage = future;
-            stage.handle((value, failure) -> {
+            stage.handle((_, _) -> {
                 fiber.wake(turn);
                 return turn;
             });

@@ -43,9 +43,9 @@ class FibersTest {
     @Test
     void anInterruptEndsTheWaitAndDoesNotReachTheNextFiberOfTheThread() {
         sleep(20);
-        time.after(10, interrupts.get(0));
+        time.after(10, interrupts.getFirst());
         time.after(11, () -> sleep(20));
-        time.after(12, interrupts.get(0));
+        time.after(12, interrupts.getFirst());
         assertEquals(List.of("CancellationException at 10", "woke at 31"), run());
     }
 

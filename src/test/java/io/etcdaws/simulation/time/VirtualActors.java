@@ -66,7 +66,7 @@ public final class VirtualActors implements AutoCloseable {
         system.tell(context -> time.as(process, () -> started.add(context.spawnAnonymous(behavior))));
         time.drain();
         actors.addAll(started);
-        return started.get(0);
+        return started.getFirst();
     }
 
     /** Stops an actor and its children. */

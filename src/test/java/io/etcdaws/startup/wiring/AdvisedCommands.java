@@ -110,8 +110,7 @@ final class AdvisedCommands {
             for (Method method : catalog.getDeclaredMethods()) {
                 if (Modifier.isPublic(method.getModifiers())
                         && !List.of(method.getParameterTypes()).contains(ShellCommand.class)) {
-                    for (List<Object> values :
-                            combinations(method.getGenericParameterTypes(), it -> method.getName())) {
+                    for (List<Object> values : combinations(method.getGenericParameterTypes(), _ -> method.getName())) {
                         found.add(method.invoke(null, values.toArray()));
                     }
                 }

@@ -33,7 +33,7 @@ class AdvisedCommandsTest {
     @Test
     void theProgramAcceptsEachOfItsCommandsAlsoWithAConfigurationFile() {
         List<ShellCommand> own = ALL.stream()
-                .filter(it -> it.words().get(0).equals(EtcdAwsCommand.PROGRAM))
+                .filter(it -> it.words().getFirst().equals(EtcdAwsCommand.PROGRAM))
                 .flatMap(it -> Stream.of(it, EtcdAwsCommand.withConfiguration(it, "/etc/my file.conf")))
                 .distinct()
                 .toList();
@@ -68,14 +68,14 @@ class AdvisedCommandsTest {
     @Test
     void aShellReadsTheSameWordsFromEachLine() throws IOException {
         List<ShellCommand> simple =
-                ALL.stream().filter(it -> !it.words().get(0).equals("sh")).toList();
+                ALL.stream().filter(it -> !it.words().getFirst().equals("sh")).toList();
         Process shell = new ProcessBuilder("sh").start();
         Thread writer = new Thread(() -> {
             try (var script = shell.outputWriter(StandardCharsets.UTF_8)) {
                 for (ShellCommand command : simple) {
                     script.write("printf '[%s]' " + command.line() + "; echo\n");
                 }
-            } catch (IOException e) {
+            } catch (IOException _) {
                 shell.destroy();
             }
         });
@@ -101,7 +101,7 @@ class AdvisedCommandsTest {
         Optional<String> mistake = parsedCommandLine.warnings().stream().findFirst();
         if (parsedCommandLine.command() instanceof CommandGroup) {
             mistake = Optional.of("it names no command");
-        } else if (words.get(0).equals("setup")) {
+        } else if (words.getFirst().equals("setup")) {
             // With --again, setup adds the stored options before it checks them.
             mistake = SetupOptionsValidator.first(SetupOptionsReader.of(words.stream()
                     .skip(1)

@@ -54,6 +54,6 @@ class CommandReferenceTest {
                 .filter(it -> it.startsWith(heading + "\n"))
                 .toList();
         assertEquals(1, found.size(), heading);
-        return found.get(0);
+        return found.getFirst();
     }
 }

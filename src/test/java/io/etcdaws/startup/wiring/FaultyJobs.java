@@ -50,7 +50,7 @@ public final class FaultyJobs implements AutoCloseable {
         return new JobRegistry.Parts(
                 settings,
                 faulty(MaintenanceClient.class),
-                new LazySnapshotStore(seen -> faulty(SnapshotStore.class)),
+                new LazySnapshotStore(_ -> faulty(SnapshotStore.class)),
                 faulty(RestoreDrill.class),
                 () -> faulty(RestorePortsProvider.class),
                 new JobRegistry.LocalStores(
@@ -60,17 +60,16 @@ public final class FaultyJobs implements AutoCloseable {
                         faulty(HighestLogIndexStore.class)),
                 clock,
                 conditions,
-                (seen, intervention, outcome) -> {});
+                (_, _, _) -> {});
     }
 
     private <T> T faulty(Class<T> type) {
-        return type.cast(
-                Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (self, method, arguments) -> {
-                    if (method.getName().equals("close")) {
-                        return null;
-                    }
-                    throw fault();
-                }));
+        return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (_, method, _) -> {
+            if (method.getName().equals("close")) {
+                return null;
+            }
+            throw fault();
+        }));
     }
 
     private RuntimeException fault() {
@@ -109,7 +108,7 @@ public final class FaultyJobs implements AutoCloseable {
                         }));
             }
         };
-        return new JobEntry<>(entry.name(), create, entry.factOf(), fact -> false);
+        return new JobEntry<>(entry.name(), create, entry.factOf(), _ -> false);
     }
 
     @Override

@@ -48,7 +48,7 @@ public final class JobBench implements JobRegistry.Reports {
     LocalDatabaseDirectory disk = answering(LocalDatabaseDirectory.class, Map.of());
     ComparedVotersStore witnesses = answering(ComparedVotersStore.class, Map.of());
     public HighestLogIndexStore entries = answering(HighestLogIndexStore.class, Map.of());
-    public RestoreDrill drill = (snapshots, snapshot, seen) -> "it is good";
+    public RestoreDrill drill = (_, _, _) -> "it is good";
     public RestorePortsProvider restores = answering(RestorePortsProvider.class, Map.of());
     public Optional<BackupStatus> backups = Optional.empty();
     public Optional<RecordingHealth> recording = Optional.empty();
@@ -68,7 +68,7 @@ public final class JobBench implements JobRegistry.Reports {
         return type.cast(Proxy.newProxyInstance(
                 type.getClassLoader(),
                 new Class<?>[] {type},
-                (self, method, arguments) -> Objects.requireNonNull(methods.get(method.getName()), method.getName())
+                (_, method, _) -> Objects.requireNonNull(methods.get(method.getName()), method.getName())
                         .get()));
     }
 
@@ -76,10 +76,10 @@ public final class JobBench implements JobRegistry.Reports {
         return new JobRegistry.Parts(
                 Settings.load(Defaults.PERIODIC_MODE, variables),
                 client,
-                new LazySnapshotStore(seen -> store),
+                new LazySnapshotStore(_ -> store),
                 drill,
                 () -> restores,
-                new JobRegistry.LocalStores(disk, witnesses, verdict -> {}, entries),
+                new JobRegistry.LocalStores(disk, witnesses, _ -> {}, entries),
                 clock,
                 conditions,
                 this);
@@ -125,7 +125,7 @@ public final class JobBench implements JobRegistry.Reports {
     public void expireTimers() {
         runners.forEach(runner -> runner.getAllEffects().stream()
                 .filter(Effect.TimerScheduled.class::isInstance)
-                .reduce((first, second) -> second)
+                .reduce((_, second) -> second)
                 .ifPresent(timer ->
                         runner.getRef().tell((JobRunner.Command) ((Effect.TimerScheduled<?>) timer).msg())));
         settle();

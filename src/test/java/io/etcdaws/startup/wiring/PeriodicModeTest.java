@@ -72,7 +72,7 @@ final class PeriodicModeTest {
                 () -> every(20),
                 this::reconciler,
                 CompletableFuture::allOf,
-                problem -> {},
+                _ -> {},
                 Runnable::run);
 
         testKit.spawn(PeriodicMode.create(parts, every(30), result));
@@ -107,13 +107,12 @@ final class PeriodicModeTest {
 
     @Test
     void exitsIfTheReconcilerStops() {
-        assertEquals(
-                "the reconciler stopped unexpectedly", failure(outcome -> {}).getMessage());
+        assertEquals("the reconciler stopped unexpectedly", failure(_ -> {}).getMessage());
     }
 
     /** The failure of periodic mode after its reconciler runs this action and stops. */
     private Throwable failure(Consumer<CompletableFuture<RunResult>> reconciler) {
-        spawn((settings, seenEarlier, outcome) -> Behaviors.setup(context -> {
+        spawn((_, _, outcome) -> Behaviors.setup(_ -> {
             reconciler.accept(outcome);
             return Behaviors.stopped();
         }));
@@ -125,7 +124,7 @@ final class PeriodicModeTest {
     private ActorRef<PeriodicMode.Command> spawn(PeriodicMode.Runs reconciler) {
         var reloaded = List.of(every(20), every(40)).iterator();
         var parts = new PeriodicMode.Parts(
-                Optional.empty(), reloaded::next, reconciler, CompletableFuture::allOf, problem -> {}, loads::add);
+                Optional.empty(), reloaded::next, reconciler, CompletableFuture::allOf, _ -> {}, loads::add);
         return testKit.spawn(PeriodicMode.create(parts, every(30), result));
     }
 
@@ -134,7 +133,7 @@ final class PeriodicModeTest {
             Settings settings, Optional<ClusterId> seenEarlier, CompletableFuture<RunResult> outcome) {
         return Behaviors.setup(context -> {
             started.ref().tell(new Started(settings, context.getSelf()));
-            return Behaviors.receiveMessage(finish -> {
+            return Behaviors.receiveMessage(_ -> {
                 outcome.complete(new RunResult(ExitCode.DONE, "stopped"));
                 return Behaviors.stopped();
             });

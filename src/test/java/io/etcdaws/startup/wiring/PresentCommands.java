@@ -57,7 +57,7 @@ public final class PresentCommands {
                             Stream.of(line.split(" ")).skip(1).toArray(String[]::new))
                     .parse();
             return true;
-        } catch (UsageException e) {
+        } catch (UsageException _) {
             return false;
         }
     }

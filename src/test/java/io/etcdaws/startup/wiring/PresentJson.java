@@ -64,7 +64,7 @@ public final class PresentJson {
     private void addStatus() {
         List<RoundResult> rounds = Specimens.of(RoundResult.class);
         List<MembershipAuditRecord> audits = Specimens.of(MembershipAuditRecord.class);
-        BackupStatus backups = Specimens.of(BackupStatus.class).get(0);
+        BackupStatus backups = Specimens.of(BackupStatus.class).getFirst();
         for (int i = 0; i < Math.max(rounds.size(), audits.size()); i++) {
             OpenConditions conditions = new OpenConditions();
             conditions.set("rounds", rounds.get(i % rounds.size()).conditions());
@@ -73,15 +73,15 @@ public final class PresentJson {
             status.ended(rounds.get(i % rounds.size()));
             status.onChangeTried(audits.get(i % audits.size()));
             status.backups(backups);
-            status.recording(Optional.of(Specimens.of(RecordingHealth.class).get(0)));
+            status.recording(Optional.of(Specimens.of(RecordingHealth.class).getFirst()));
             status.problem(Optional.of(Specimens.TEXT));
             shape.add("/status", status.toJson());
         }
     }
 
     private void addDoctor() {
-        Observation seen = Specimens.of(Observation.class).get(0);
-        HealthChecks.Facts facts = Specimens.of(HealthChecks.Facts.class).get(0);
+        Observation seen = Specimens.of(Observation.class).getFirst();
+        HealthChecks.Facts facts = Specimens.of(HealthChecks.Facts.class).getFirst();
         HealthCheckInput.Upgrade upgrade = new HealthCheckInput.Upgrade(
                 new EtcdVersion(3, 6), Set.of(), false, EtcdUpgradeChecks.Log.WITHOUT_V2_REQUESTS);
         List<Diagnosis> diagnoses = new ArrayList<>(List.of(Diagnosis.of(new HealthCheckInput(

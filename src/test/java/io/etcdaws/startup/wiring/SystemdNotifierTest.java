@@ -57,7 +57,7 @@ final class SystemdNotifierTest {
 
     @Test
     void sendsNothingWithoutSystemd() {
-        new SystemdNotifier(Map.of(), work::add, news -> empty()).ended(round("one", true));
+        new SystemdNotifier(Map.of(), work::add, _ -> empty()).ended(round("one", true));
         assertEquals(0, work.size());
     }
 

@@ -48,7 +48,7 @@ class DrillHashCheckTest {
         "false, 2, 1, SAME"
     })
     void passesOnlyIfAnotherMemberConfirms(boolean saverIsKnown, int agreeing, int differing, Result expected) {
-        Optional<MemberId> saver = Optional.of(new MemberId(1)).filter(it -> saverIsKnown);
+        Optional<MemberId> saver = Optional.of(new MemberId(1)).filter(_ -> saverIsKnown);
         assertEquals(expected, new DrillHashCheck(THREE, saver).of(agreeing, differing));
     }
 }

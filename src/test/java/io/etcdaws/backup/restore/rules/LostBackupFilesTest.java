@@ -17,7 +17,7 @@ class LostBackupFilesTest {
 
     private static Optional<DataStateVersion> at(long revision) {
         return Optional.of(new DataStateVersion(Optional.of(Samples.CLUSTER), revision, Samples.T0))
-                .filter(it -> revision > 0);
+                .filter(_ -> revision > 0);
     }
 
     private static LostBackupFiles.State state(int second, long revision) {

@@ -65,7 +65,7 @@ class OrphanedSnapshotsTest {
 
         assertEquals(
                 Optional.of("etcd-aws snapshot restore a1/2026-01-01T110000Z --replace")
-                        .filter(it -> named),
+                        .filter(_ -> named),
                 advice(
                         Optional.ofNullable(cluster).map(ClusterId::parseHex),
                         Optional.ofNullable(tag).map(ClusterTag::parse)),

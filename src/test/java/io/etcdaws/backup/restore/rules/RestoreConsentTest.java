@@ -31,7 +31,7 @@ class RestoreConsentTest {
         Problem refusal = RestoreConsent.unattended(RestoreRequest.of(source).with(RestoreOption.REPLACE))
                 .refuseUnreadUsers("cannot read")
                 .orElseThrow();
-        RestoreRequest advised = Advised.allIn(refusal).get(0).request();
+        RestoreRequest advised = Advised.allIn(refusal).getFirst().request();
 
         assertEquals(Optional.empty(), RestoreConsent.unattended(advised).refuseUnreadUsers("cannot read"));
     }

@@ -122,7 +122,7 @@ class RestoreSelectionTest {
         List<RestoreCandidate.KnownMember> members =
                 MEMBERS.stream().map(RestoreCandidate.KnownMember::of).toList();
         candidates.add(new RestoreCandidate("s" + revision, "s" + revision, kind, version, members));
-        return candidates.get(candidates.size() - 1);
+        return candidates.getLast();
     }
 
     private RestoreCandidate snapshot(long revision) {
@@ -133,7 +133,7 @@ class RestoreSelectionTest {
         nodes.put(number, state);
         candidates.add(RestoreCandidate.running(
                 Samples.instance(number).id(), state, revision, date(seen().now()), seen(), false));
-        return candidates.get(candidates.size() - 1);
+        return candidates.getLast();
     }
 
     private RestoreCandidate withoutQuorum(int number, long revision) {

@@ -41,7 +41,7 @@ class DeletionEventGrouperTest {
             now = now.plusSeconds(kind == '.' ? 60 : 1);
             for (String key : word.substring(1).split(",", -1)) {
                 ChangeTimestamp timestamp =
-                        new ChangeTimestamp(revision, Optional.of(now).filter(any -> dated));
+                        new ChangeTimestamp(revision, Optional.of(now).filter(_ -> dated));
                 if (kind == '-') {
                     grouper.deleted(timestamp, new EtcdKey(key));
                 } else {

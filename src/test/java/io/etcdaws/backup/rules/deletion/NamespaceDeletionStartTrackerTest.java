@@ -44,7 +44,7 @@ class NamespaceDeletionStartTrackerTest {
                 KubernetesObject object = new KubernetesObject(
                         key, revision, "uid", kind == '!' ? Life.MARKED : Life.ACTIVE, owners, List.of());
                 steps.add(new KubernetesObjectChange(
-                        timestamp, key, Optional.of(object).filter(any -> kind != '-'), kind == '+'));
+                        timestamp, key, Optional.of(object).filter(_ -> kind != '-'), kind == '+'));
             }
         }
         return steps.before(new ChangeTimestamp(revision + 1, Optional.of(now.plusSeconds(3))));

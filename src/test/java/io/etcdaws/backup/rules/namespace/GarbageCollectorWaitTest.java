@@ -42,7 +42,7 @@ class GarbageCollectorWaitTest {
         while (result.isEmpty()) {
             now++;
             LeaderLease lease = new LeaderLease(Math.min(now, renewsUntil), Duration.ofSeconds(leaseLasts));
-            wait = wait.after(SECOND, now <= answersUntil, Optional.of(lease).filter(any -> leaseLasts > 0));
+            wait = wait.after(SECOND, now <= answersUntil, Optional.of(lease).filter(_ -> leaseLasts > 0));
             result = wait.result(now >= markerGoes);
         }
         assertEquals(expected, result.get() + " after " + now);

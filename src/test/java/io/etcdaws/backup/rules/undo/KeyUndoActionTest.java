@@ -31,7 +31,7 @@ class KeyUndoActionTest {
         assertEquals(Optional.ofNullable(usually), KeyUndoAction.of(then, now, sameValue, false, false));
         assertEquals(Optional.ofNullable(deletingNew), KeyUndoAction.of(then, now, sameValue, false, true));
         assertEquals(
-                Optional.ofNullable(usually).map(any -> KeyUndoAction.KEEP_LOCK),
+                Optional.ofNullable(usually).map(_ -> KeyUndoAction.KEEP_LOCK),
                 KeyUndoAction.of(then, now, sameValue, true, true));
     }
 }

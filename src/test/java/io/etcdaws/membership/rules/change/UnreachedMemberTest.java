@@ -85,7 +85,7 @@ class UnreachedMemberTest {
         Scene scene = withLearner("c").set("unreached", "c 1m");
         Map<MemberId, MemberRecord> records =
                 new HashMap<>(scene.observation().history().members());
-        records.replaceAll((id, it) -> Defaults.of(it)
+        records.replaceAll((_, it) -> Defaults.of(it)
                 .with("unread", Optional.of("GET /metrics: reset"))
                 .build());
         Observation unread = Defaults.of(scene.observation())

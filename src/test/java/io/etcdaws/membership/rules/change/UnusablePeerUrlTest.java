@@ -65,7 +65,7 @@ class UnusablePeerUrlTest {
         for (String name : List.of("i-0000000c", "default")) {
             Scene scene = alone(name, url);
             ClusterView view = scene.view();
-            Member member = view.members().get(0);
+            Member member = view.members().getFirst();
 
             assertTrue(isReported(scene));
             assertFalse(view.isReachable(member));

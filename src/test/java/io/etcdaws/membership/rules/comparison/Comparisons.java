@@ -33,7 +33,7 @@ public final class Comparisons {
     }
 
     static Member member(char letter) {
-        return Scene.running("" + letter, letter + " leader").view().members().get(0);
+        return Scene.running("" + letter, letter + " leader").view().members().getFirst();
     }
 
     static String letters(List<Member> members) {

@@ -30,7 +30,7 @@ class RevisionDriftTest {
                         Comparisons.member('a'), new Sample(index, revision), new Sample(lateIndex, lateRevision)),
                 sound('c'));
         assertEquals(
-                Optional.of(Comparisons.member('a')).filter(it -> drifts),
+                Optional.of(Comparisons.member('a')).filter(_ -> drifts),
                 RevisionDrift.find(all).map(RevisionDrift::member));
     }
 

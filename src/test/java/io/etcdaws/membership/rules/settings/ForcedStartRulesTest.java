@@ -30,7 +30,7 @@ class ForcedStartRulesTest {
         Optional<ClusterId> cluster =
                 Optional.of(note).filter(it -> it.startsWith("c")).map(ClusterId::parseHex);
         return HarmfulStartRulesTest.start(options, 0)
-                .withNote(Optional.of(new StartNote(cluster, "", FILE)).filter(any -> !note.equals("none")));
+                .withNote(Optional.of(new StartNote(cluster, "", FILE)).filter(_ -> !note.equals("none")));
     }
 
     private static Scene stopped(String others, String options, String note) {

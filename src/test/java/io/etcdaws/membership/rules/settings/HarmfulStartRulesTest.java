@@ -120,7 +120,7 @@ class HarmfulStartRulesTest {
         List<Finding> found = new HarmfulStartRules(scene.observation(), scene.policy()).conditions();
 
         assertEquals(1, found.size());
-        assertTrue(found.get(0).message().contains("ETCD_FORCE_NEW_CLUSTER"));
+        assertTrue(found.getFirst().message().contains("ETCD_FORCE_NEW_CLUSTER"));
     }
 
     @ParameterizedTest
@@ -314,7 +314,7 @@ class HarmfulStartRulesTest {
         List<Finding> found = new HarmfulStartRules(down.observation(), down.policy()).conditions();
         Scene up = down.peer("c", "serving");
 
-        assertTrue(found.get(0).message().contains(named), found.toString());
+        assertTrue(found.getFirst().message().contains(named), found.toString());
         assertEquals(List.of(), new HarmfulStartRules(up.observation(), up.policy()).conditions());
     }
 

@@ -71,7 +71,7 @@ final class DiskInvariants {
         this.starts =
                 decision instanceof KeepPeersFile || Decisions.content(decision).isPresent();
         this.restore =
-                tag.flatMap(ClusterTag::restore).filter(it -> !taggedClusterServes() && !belongsToTaggedCluster());
+                tag.flatMap(ClusterTag::restore).filter(_ -> !taggedClusterServes() && !belongsToTaggedCluster());
     }
 
     static List<String> brokenBy(Decision decision, World world) {
@@ -324,7 +324,7 @@ final class DiskInvariants {
     private boolean belongsToTaggedCluster() {
         Optional<ClusterId> ofEtcd =
                 ownEtcd instanceof Serving serving ? Optional.of(serving.cluster()) : Optional.empty();
-        return ids.filter(it -> !isNotedElsewhere())
+        return ids.filter(_ -> !isNotedElsewhere())
                 .map(Identity::cluster)
                 .or(() -> ofEtcd)
                 .filter(this::isTagged)

@@ -27,7 +27,7 @@ record RecoveryInWorld(World world, List<Member> members) {
     static Optional<RecoveryInWorld> of(World world) {
         return world.policy
                 .periodic()
-                .flatMap(any -> world.peers(PeerState.MemberWithData.class).stream()
+                .flatMap(_ -> world.peers(PeerState.MemberWithData.class).stream()
                         .filter(peer -> peer.cluster().equals(Samples.CLUSTER))
                         .findFirst())
                 .map(peer -> new RecoveryInWorld(world, peer.members()));

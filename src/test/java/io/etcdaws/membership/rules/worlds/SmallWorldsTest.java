@@ -192,7 +192,7 @@ class SmallWorldsTest {
         checkHealth(world, ObservedCluster.withQuorum(world.seen).orElseThrow());
         for (boolean all : List.of(true, false)) {
             MaintenanceStep step = DefragmentationRules.next(
-                    world.seen, (member, database) -> all || member.id().equals(own.get()));
+                    world.seen, (member, _) -> all || member.id().equals(own.get()));
             noteReached(Rule.DEFRAGMENT, Decisions.inWords(step.getClass()));
             noteBroken(MaintenanceInvariants.brokenBy(step, world), step, world);
         }
@@ -208,7 +208,7 @@ class SmallWorldsTest {
                                 it, new EtcdVersion(3, 6), 1, 0, view.leads(it) ? 1 : 2))
                         .toList(),
                 Map.of());
-        comparison.differing().forEach(member -> noteReached(Rule.COMPARE_DATA, "distrust"));
+        comparison.differing().forEach(_ -> noteReached(Rule.COMPARE_DATA, "distrust"));
         noteBroken(MaintenanceInvariants.brokenBy(comparison, world), comparison, world);
         CorruptAlarmVoters.NONE.end(Set.of(new MemberId(-1)), view, comparison).ifPresent(end -> {
             noteReached(Rule.END_CORRUPT_ALARM, end.kind());
@@ -219,7 +219,7 @@ class SmallWorldsTest {
             WalFsyncStatistics healthy = new WalFsyncStatistics(round * 100L, 0);
             disk = disk.measured(
                     new WalFsyncStatistics(round * 100L, round * 100L),
-                    () -> view.members().stream().collect(Collectors.toMap(Member::id, it -> healthy)));
+                    () -> view.members().stream().collect(Collectors.toMap(Member::id, _ -> healthy)));
         }
         disk.move(world.seen, view, FormerLeaders.NONE).ifPresent(move -> {
             noteReached(Rule.LEAVE_SLOW_DISK, move.intervention().kind());
@@ -235,13 +235,13 @@ class SmallWorldsTest {
     }
 
     private void noteReached(Rule rule, String kind) {
-        reached.computeIfAbsent(rule, first -> ConcurrentHashMap.newKeySet()).add(kind);
+        reached.computeIfAbsent(rule, _ -> ConcurrentHashMap.newKeySet()).add(kind);
     }
 
     private void noteBroken(List<String> invariants, Object decision, World world) {
         for (String invariant : invariants) {
             broken.computeIfAbsent(
-                    invariant, first -> decision + "\n in " + world.policy + "\n seeing " + world.seen + "\n");
+                    invariant, _ -> decision + "\n in " + world.policy + "\n seeing " + world.seen + "\n");
         }
     }
 }

@@ -320,7 +320,7 @@ final class World {
 
     private static <K> Map<K, InstanceSighting> later(Map<K, InstanceSighting> sightings) {
         Map<K, InstanceSighting> later = new HashMap<>(sightings);
-        later.replaceAll((key, it) -> new InstanceSighting(
+        later.replaceAll((_, it) -> new InstanceSighting(
                 it.instance(),
                 it.state(),
                 it.inGroup(),

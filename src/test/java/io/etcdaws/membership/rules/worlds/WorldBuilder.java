@@ -133,7 +133,7 @@ final class WorldBuilder {
                 setup == Setup.VOTER_OLD_ETCD ? JoinAs.VOTER : setup == Setup.LEARNER ? JoinAs.LEARNER : JoinAs.AUTO;
         Optional<String> givenUp = setup == Setup.FORCE ? own.tag() : Optional.empty();
         return POLICIES.computeIfAbsent(
-                List.of(setup, givenUp, periodic), key -> Scene.policy(role, joinAs, givenUp, periodic));
+                List.of(setup, givenUp, periodic), _ -> Scene.policy(role, joinAs, givenUp, periodic));
     }
 
     private ClusterTag tag(String text) {
@@ -244,8 +244,9 @@ final class WorldBuilder {
         List<Serving> healthy = World.healthyPeers(seen)
                 .filter(peer -> counted.contains(peer.cluster()))
                 .toList();
-        boolean onlyTheOther = healthy.size() == 1 && healthy.get(0).cluster().equals(OTHER_CLUSTER);
-        return onlyTheOther ? healthy.get(0).members() : members;
+        boolean onlyTheOther =
+                healthy.size() == 1 && healthy.getFirst().cluster().equals(OTHER_CLUSTER);
+        return onlyTheOther ? healthy.getFirst().members() : members;
     }
 
     private PeerState state(int number, Probe probe, ClusterId cluster) {

@@ -79,7 +79,7 @@ class CertificateCommandsTest {
     @ParameterizedTest
     @ValueSource(ints = {0, 22})
     void thePasswordOfASourceIsNotPrinted(int exitCodeOfCurl) {
-        node.programs = command -> new ProgramRunner.Result(exitCodeOfCurl, "", "");
+        node.programs = _ -> new ProgramRunner.Result(exitCodeOfCurl, "", "");
         commands.assertFails("check --authority https://me:hunter2@keys.invalid/ca", "keys.invalid/ca");
         assertFalse((commands.lines.results() + commands.lines.errors()).contains("hunter2"));
     }
@@ -116,7 +116,7 @@ class CertificateCommandsTest {
     @Test
     void anEtcdThatIsStoppedIsNotRestartedAndAFailedRestartKeepsItsExitCode() throws IOException {
         node.restore("fb450a68", "member");
-        node.programs = command -> new ProgramRunner.Result(3, "", "");
+        node.programs = _ -> new ProgramRunner.Result(3, "", "");
         assertEquals("[]", commands.plan("restart-etcd"));
 
         node.programs = command -> new ProgramRunner.Result(command.contains("is-active") ? 0 : 6, "", "no turn\n");

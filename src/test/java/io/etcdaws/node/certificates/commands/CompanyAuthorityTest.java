@@ -111,7 +111,7 @@ class CompanyAuthorityTest {
             assertRootAccepts(file);
         }
         String leaf =
-                new PemSection(node.read(PkiFile.NODE.path())).certificates().get(0);
+                new PemSection(node.read(PkiFile.NODE.path())).certificates().getFirst();
         assertEquals(leaf + signer.trusted() + upper, node.read(PkiFile.NODE.path()));
         assertEquals("", commands.run("renew"));
 

@@ -53,7 +53,7 @@ class KeyCopiesTest {
     }
 
     private void install(PemSection pair) throws IOException {
-        node.write(KEY, pair.keys().get(0));
+        node.write(KEY, pair.keys().getFirst());
         node.write(CERTIFICATE, pair.trusted());
     }
 
@@ -76,7 +76,7 @@ class KeyCopiesTest {
     @Test
     void theOldCopiesStayWhileARenewalIsIncomplete() throws IOException {
         PemSection second = node.certify("second", "", "");
-        node.write(KEY, second.keys().get(0));
+        node.write(KEY, second.keys().getFirst());
         commands.assertRefused("renew", KEY + " does not belong to the certificate");
 
         node.write(CERTIFICATE, second.trusted().substring(0, 100));

@@ -78,7 +78,7 @@ class NewAuthorityTest {
         commands.run("renew");
         assertEquals(oldKey + oldCertificate, node.read(PkiFile.NODE_KEY.path()) + node.read(PkiFile.NODE.path()));
 
-        node.programs = any -> new ProgramRunner.Result(0, "0\n", "");
+        node.programs = _ -> new ProgramRunner.Result(0, "0\n", "");
         assertRenewsWithANewKey();
     }
 

@@ -22,8 +22,8 @@ public final class NodeCommands {
 
     public NodeCommands(Path root) {
         node = new TestNode(root);
-        lines = new CommandLines(() -> CertificateCommands.at(session -> new CertificateContext(
-                node.machine, CertificateCommands.downloads(node.machine, session), machine -> etcd)));
+        lines = new CommandLines(() -> CertificateCommands.at(session ->
+                new CertificateContext(node.machine, CertificateCommands.downloads(node.machine, session), _ -> etcd)));
     }
 
     /** As if setup had got these options. */

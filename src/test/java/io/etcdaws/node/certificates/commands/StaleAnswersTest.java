@@ -69,7 +69,7 @@ class StaleAnswersTest {
     }
 
     private void script(String action, int times, ScriptedServer.Answer answer) {
-        script.computeIfAbsent(action, it -> new ConcurrentLinkedQueue<>()).addAll(Collections.nCopies(times, answer));
+        script.computeIfAbsent(action, _ -> new ConcurrentLinkedQueue<>()).addAll(Collections.nCopies(times, answer));
     }
 
     private ScriptedServer.Answer answer(ScriptedServer.Request request) {
@@ -82,11 +82,11 @@ class StaleAnswersTest {
         if (action.equals("PutSecretValue")) {
             JsonObject put = JsonParser.parseString(request.body()).getAsJsonObject();
             String value = put.get("SecretString").getAsString();
-            String kept = versions.computeIfAbsent(put.get("ClientRequestToken").getAsString(), it -> value);
+            String kept = versions.computeIfAbsent(put.get("ClientRequestToken").getAsString(), _ -> value);
             return kept.equals(value) ? json(200, Map.of()) : error("ResourceExistsException");
         }
         return versions.entrySet().stream()
-                .reduce((earlier, later) -> later)
+                .reduce((_, later) -> later)
                 .map(current -> json(200, Map.of("VersionId", current.getKey(), "SecretString", current.getValue())))
                 .orElse(MISSING);
     }
@@ -158,7 +158,7 @@ class StaleAnswersTest {
         assertEquals("1\n", commands.run("check --authority ssm:etcd/authority"));
         assertEquals(
                 "POST / {\"Name\":\"/etcd/authority\",\"WithDecryption\":true}",
-                aws.asked().get(0));
+                aws.asked().getFirst());
 
         script("GET", 1, ScriptedServer.xml(403, "<Error><Code>AccessDenied</Code></Error>"));
         script("GET", 1, ScriptedServer.http(200, "text/plain", single, "x-amz-request-id: 1", "ETag: \"1\""));

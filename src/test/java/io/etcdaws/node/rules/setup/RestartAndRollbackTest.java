@@ -51,8 +51,8 @@ class RestartAndRollbackTest {
 
     @Test
     void anEtcdThatKeepsRunningIsNeverRolledBack() {
-        assertEquals(Verdict.SUCCEEDED, watch(true, second -> new Look(8, true)));
-        assertEquals(Verdict.KEEP_NEW, watch(false, second -> new Look(8, true)));
+        assertEquals(Verdict.SUCCEEDED, watch(true, _ -> new Look(8, true)));
+        assertEquals(Verdict.KEEP_NEW, watch(false, _ -> new Look(8, true)));
     }
 
     @Test
@@ -69,11 +69,11 @@ class RestartAndRollbackTest {
 
     @Test
     void anEtcdThatNeverGetsReadyIsRolledBack() {
-        assertEquals(Verdict.PUT_FILES_BACK_AND_RESTART, watch(false, second -> new Look(8, false)));
+        assertEquals(Verdict.PUT_FILES_BACK_AND_RESTART, watch(false, _ -> new Look(8, false)));
     }
 
     @Test
     void anOldEtcdThatStillRunsIsNotRestarted() {
-        assertEquals(Verdict.PUT_FILES_BACK, watch(false, second -> new Look(OLD, true)));
+        assertEquals(Verdict.PUT_FILES_BACK, watch(false, _ -> new Look(OLD, true)));
     }
 }

@@ -56,7 +56,7 @@ class SettingsAndUnitsTest {
                 SettingsFiles.of(options, TlsMode.OFF, ProxyForwarder.NONE).get(NodePaths.SETTINGS));
         List<EnvironmentFile.Assignment> read =
                 EnvironmentFile.parse("env", text).assignments();
-        String found = read.get(read.size() - 1).value();
+        String found = read.getLast().value();
         assertEquals(Optional.of(found), options.setting("LAST"));
         return found;
     }

@@ -40,7 +40,7 @@ class FailedBootTest extends FreshMachineTest {
     @Test
     void aDiskThatThisRunHasFormattedHasNoData() throws IOException {
         setup.host.write("/dev/xvdf", "\0".repeat(1 << 20));
-        setup.host.on("mkfs.ext4", command -> {
+        setup.host.on("mkfs.ext4", _ -> {
             setup.host.exits("blkid -p", 0);
             return new ProgramRunner.Result(0, "", "");
         });

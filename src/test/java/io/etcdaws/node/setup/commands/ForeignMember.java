@@ -141,7 +141,7 @@ final class ForeignMember implements TakeOverCluster {
         List<String> units = words.subList(1, words.size());
         boolean runs = units.contains(currentUnit()) && way != Way.STOPPED;
         boolean succeeds = true;
-        switch (words.get(0)) {
+        switch (words.getFirst()) {
             case "daemon-reload" -> knowsSwitch = has(TakenOverUnit.SWITCH);
             case "enable" ->
                 units.stream()

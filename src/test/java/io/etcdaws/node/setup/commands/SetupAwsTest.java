@@ -52,7 +52,7 @@ class SetupAwsTest extends FreshMachineTest {
     @Tag("slow")
     void aSignalNamesTheStackTheResourceAndThisInstanceAndIsRepeatedIfNoAnswerComes() {
         aws.server.otherwise(
-                request -> aws.server.requests().size() < 2
+                _ -> aws.server.requests().size() < 2
                         ? ScriptedServer.RESET
                         : ScriptedServer.xml(
                                 200,
@@ -86,7 +86,7 @@ class SetupAwsTest extends FreshMachineTest {
                 SIGNAL + " --audit-log /log --tls-client /missing", 1, "cannot send the reason to the log group /log");
 
         List<ScriptedServer.Request> requests = aws.server.requests();
-        assertTrue(requests.get(requests.size() - 1).body().endsWith("Status=FAILURE"));
+        assertTrue(requests.getLast().body().endsWith("Status=FAILURE"));
     }
 
     @ParameterizedTest

@@ -170,7 +170,7 @@ class SetupCommandTest extends FreshMachineTest {
         String options = everything();
         host.on(
                 "systemctl try-restart",
-                command -> new Result(0, host.write("/dev/b", "data").toString(), ""));
+                _ -> new Result(0, host.write("/dev/b", "data").toString(), ""));
 
         setup.fails(options, 1, "/dev/b is no longer blank");
         assertEquals(List.of(), host.calls("mkfs"));
@@ -209,7 +209,7 @@ class SetupCommandTest extends FreshMachineTest {
                 "https://s3.eu-west-1.amazonaws.com/amazon-ssm-eu-west-1/latest/debian_arm64/amazon-ssm-agent.deb",
                 host.write("/agent", ""));
         assertFalse(setup.succeeds("--again").contains("you cannot connect"));
-        assertTrue(host.calls("apt-get").get(0).endsWith("/amazon-ssm-agent.deb"));
+        assertTrue(host.calls("apt-get").getFirst().endsWith("/amazon-ssm-agent.deb"));
     }
 
     @Test
@@ -296,7 +296,7 @@ class SetupCommandTest extends FreshMachineTest {
     void dataThatComesAfterThePlanIsNotHiddenEither() throws IOException {
         host.on(
                 "mkfs",
-                command -> new Result(
+                _ -> new Result(
                         0, host.write("/var/lib/etcd/member/snap/db", "data").toString(), ""));
 
         setup.fails(everything(), 1, "as it was before, except for the formatting of /dev/b");

@@ -60,11 +60,11 @@ class SetupFaultsTest {
             host.write("/proc/2/exe", program("amd", "etcd Version: 3.6.18"));
             host.prints("date", "9999999999");
             host.on("systemctl", this::systemctl);
-            host.on("mountpoint", command -> answer(facts.contains("mounted")));
-            host.on("mount ", command -> answer(facts.add("mounted")));
-            host.on("umount", command -> answer(facts.remove("mounted")));
-            host.on("/opt/etcd-aws/etcd-aws restart-etcd", command -> answer(++process > 1));
-            host.on("renew", command -> {
+            host.on("mountpoint", _ -> answer(facts.contains("mounted")));
+            host.on("mount ", _ -> answer(facts.add("mounted")));
+            host.on("umount", _ -> answer(facts.remove("mounted")));
+            host.on("/opt/etcd-aws/etcd-aws restart-etcd", _ -> answer(++process > 1));
+            host.on("renew", _ -> {
                 host.machine.put(
                         "/etc/etcd-aws/pki/node.pem", host.read("/etc/etcd-aws/setup.options"), Machine.Access.PUBLIC);
                 return answer(true);
@@ -97,7 +97,7 @@ class SetupFaultsTest {
         private Result systemctl(List<String> command) throws IOException {
             List<String> words =
                     command.stream().filter(word -> !word.startsWith("-")).toList();
-            String last = words.get(words.size() - 1);
+            String last = words.getLast();
             return switch (words.get(1)) {
                 case "show" ->
                     new Result(
@@ -236,7 +236,7 @@ class SetupFaultsTest {
     @Test
     void anEtcdThatStartsDuringTheRunKeepsItsNewProgram() throws IOException {
         Bench bench = new Bench(Start.MEMBER);
-        bench.host.on("renew", command -> answer(++bench.process == 0));
+        bench.host.on("renew", _ -> answer(++bench.process == 0));
 
         bench.setup.fails(bench.options, 1, "etcd has started meanwhile");
         assertEquals(program("amd", "etcd Version: 3.6.18"), bench.host.read("/usr/local/bin/etcd"));

@@ -22,8 +22,7 @@ final class SetupFixture {
     SetupFixture(Path directory) throws IOException {
         FakeHost fake = new FakeHost(directory);
         host = fake;
-        lines = new CommandLines(
-                () -> List.of(new SetupCommand(fake, (session, options, settings) -> fake.cluster.orElse(group))));
+        lines = new CommandLines(() -> List.of(new SetupCommand(fake, (_, _, _) -> fake.cluster.orElse(group))));
     }
 
     /** Returns what it has said, and forgets the calls of earlier runs. */

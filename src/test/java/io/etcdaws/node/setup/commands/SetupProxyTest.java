@@ -24,7 +24,7 @@ class SetupProxyTest {
         setup = new SetupFixture(directory);
         host = setup.host;
         host.exits(VERSION, 127);
-        host.on("bash", command -> {
+        host.on("bash", _ -> {
             host.prints(VERSION, "HAProxy version 3.0.11-1 2025/06/02\nStatus: long-term supported\n");
             return new ProgramRunner.Result(0, "", "");
         });

@@ -61,7 +61,7 @@ class SetupUpgradeTest extends FreshMachineTest {
     }
 
     private void restartEnds(int exitCode, long process) {
-        host.on(RESTART, command -> {
+        host.on(RESTART, _ -> {
             runs(process);
             return new Result(
                     exitCode,
@@ -155,8 +155,9 @@ class SetupUpgradeTest extends FreshMachineTest {
 
     /** As if the private directory were mounted with noexec. */
     private void runNoUnpackedProgram() {
-        host.fault = answer -> command ->
-                command.get(0).contains("/etcd-linux/") ? new Result(127, "", "Permission denied") : answer.to(command);
+        host.fault = answer -> command -> command.getFirst().contains("/etcd-linux/")
+                ? new Result(127, "", "Permission denied")
+                : answer.to(command);
     }
 
     @Test
@@ -241,7 +242,7 @@ class SetupUpgradeTest extends FreshMachineTest {
         setup.fails(upgrade, 1, "while a member still runs etcd 3.5, replace OLD with that release");
 
         runs(7);
-        host.on(RESTART, command -> {
+        host.on(RESTART, _ -> {
             runs(8);
             host.etcdVersions = host.etcdVersions.replace("3.5", "3.6");
             return new Result(7, "", "");
@@ -277,7 +278,7 @@ class SetupUpgradeTest extends FreshMachineTest {
     private void killed(String options) throws IOException {
         Path root = host.machine.root();
         Path copy = root.resolveSibling("killed");
-        host.on("systemctl daemon-reload", command -> {
+        host.on("systemctl daemon-reload", _ -> {
             new ChildProcessRunner(System.getenv()).require("cp", "-a", root.toString(), copy.toString());
             host.exits("systemctl daemon-reload", 0);
             throw new IOException("killed");
@@ -331,7 +332,7 @@ class SetupUpgradeTest extends FreshMachineTest {
 
     @Test
     void aSilentFailureIsNamed() {
-        host.on(RESTART, command -> new Result(1, "", ""));
+        host.on(RESTART, _ -> new Result(1, "", ""));
         setup.fails(upgrade, 1, "nothing was upgraded: the command failed without a message");
     }
 }

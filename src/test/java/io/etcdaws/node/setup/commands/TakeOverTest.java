@@ -300,7 +300,7 @@ class TakeOverTest {
         member.holder = Optional.empty();
         host.exits(SAVE, 1);
         setup.fails(TAKE_OVER, 1, "cannot save a snapshot");
-        host.on(SAVE, command -> {
+        host.on(SAVE, _ -> {
             member.others.put(ForeignMember.address(2), new PeerState.NotServing());
             return new ProgramRunner.Result(0, "", "");
         });
@@ -320,7 +320,7 @@ class TakeOverTest {
 
     @Test
     void theOldUnitNeverStartsWithoutItsData() {
-        host.on("systemctl reset-failed", command -> {
+        host.on("systemctl reset-failed", _ -> {
             ScratchDirectory.deleteTree(host.machine.path("/data/member"));
             return new ProgramRunner.Result(0, "", "");
         });
@@ -365,7 +365,7 @@ class TakeOverTest {
         };
         try {
             node.host.clock.run(() -> node.setup.lines.run("setup " + TAKE_OVER));
-        } catch (UnknownError e) {
+        } catch (UnknownError _) {
             return true;
         }
         return left.get() <= 0;

@@ -36,8 +36,8 @@ public final class FakeChangeSource implements ChangeSource {
     public volatile int paddingBytes;
     public volatile Supplier<OptionalLong> timeToLive = OptionalLong::empty;
     public volatile LongFunction<CompletionStage<OptionalLong>> timeToLiveWithoutLogin =
-            id -> CompletableFuture.supplyAsync(timeToLive, Runnable::run);
-    public volatile LongUnaryOperator leaseOfRevision = revision -> lease;
+            _ -> CompletableFuture.supplyAsync(timeToLive, Runnable::run);
+    public volatile LongUnaryOperator leaseOfRevision = _ -> lease;
     public volatile int keysPerRevision = 1;
     public volatile int revisionsPerAnswer = 1000;
 
@@ -199,7 +199,7 @@ public final class FakeChangeSource implements ChangeSource {
                 while (!closed && !hasNews()) {
                     FakeChangeSource.this.wait();
                 }
-            } catch (InterruptedException e) {
+            } catch (InterruptedException _) {
                 throw new InterruptedIOException();
             }
             waits = false;

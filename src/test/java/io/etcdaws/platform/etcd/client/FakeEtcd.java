@@ -186,7 +186,7 @@ public final class FakeEtcd implements EtcdClient {
 
     @Override
     public CompletionStage<List<Member>> change(EtcdEndpoint via, MembershipChange change) {
-        return change(via + " " + change, () -> apply(change)).thenApply(done -> list());
+        return change(via + " " + change, () -> apply(change)).thenApply(_ -> list());
     }
 
     private void apply(MembershipChange change) {
@@ -213,7 +213,7 @@ public final class FakeEtcd implements EtcdClient {
     }
 
     private <T> CompletionStage<T> atGate(String call, Supplier<CompletionStage<T>> onward) {
-        return call.equals(hangsAt) ? gate.thenCompose(open -> onward.get()) : onward.get();
+        return call.equals(hangsAt) ? gate.thenCompose(_ -> onward.get()) : onward.get();
     }
 
     @Override

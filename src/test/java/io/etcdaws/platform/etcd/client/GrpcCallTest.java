@@ -40,7 +40,7 @@ class GrpcCallTest {
 
     private CompletionStage<InputStream> call() {
         int port = Threads.await(
-                        Http.get(kit.system()).newServerAt("127.0.0.1", 0).bind((HttpRequest request) -> response))
+                        Http.get(kit.system()).newServerAt("127.0.0.1", 0).bind((HttpRequest _) -> response))
                 .localAddress()
                 .getPort();
         return new GrpcCall(
@@ -54,7 +54,7 @@ class GrpcCallTest {
     private void answer() {
         var bytes = Source.single(ByteString.fromInts(7))
                 .concat(Source.<ByteString>never())
-                .watchTermination((unused, ended) -> ended.handle((done, failure) -> closed.complete(true)));
+                .watchTermination((_, ended) -> ended.handle((_, _) -> closed.complete(true)));
         response.complete(HttpResponse.create()
                 .withEntity(HttpEntities.createChunked(ContentTypes.APPLICATION_OCTET_STREAM, bytes)));
     }

@@ -269,7 +269,7 @@ class HttpEtcdClientCallsTest extends HttpEtcdClientFixture {
         int before = asked(ADD).size();
         CompletableFuture<Answer> slow =
                 new CompletableFuture<Answer>().completeOnTimeout(MEMBERS, 1200, TimeUnit.MILLISECONDS);
-        clientPort.on(ADD, request -> slow.join()).on(LOG_IN, login(2, "head.new.signature"));
+        clientPort.on(ADD, _ -> slow.join()).on(LOG_IN, login(2, "head.new.signature"));
         await(addVoter());
         assertEquals(before + 1, asked(ADD).size());
     }
@@ -280,7 +280,7 @@ class HttpEtcdClientCallsTest extends HttpEtcdClientFixture {
         int before = asked(ADD).size();
         // The change is answered only after the second login.
         CompletableFuture<Answer> slow = new CompletableFuture<>();
-        clientPort.on(ADD, request -> slow.join()).on(LOG_IN, login(1, "old.901"));
+        clientPort.on(ADD, _ -> slow.join()).on(LOG_IN, login(1, "old.901"));
         CompletionStage<List<Member>> added = addVoter();
         Awaitility.await().until(() -> {
             await(client.status(endpoint));
@@ -418,7 +418,7 @@ class HttpEtcdClientCallsTest extends HttpEtcdClientFixture {
         usePassword();
         Lock lock = await(client.lock(endpoint, "i-1")).taken().orElseThrow();
         await(client.unlock(endpoint, lock));
-        String put = asked("PUT").get(0);
+        String put = asked("PUT").getFirst();
         assertTrue(put.contains("prevExist=false") && put.contains("ttl=60") && put.contains("value=i-1"), put);
         assertEquals(
                 Optional.of("Basic cm9vdDpzZWNyZXQ="), headerOf("DELETE " + LOCK_V2 + "?prevIndex=7", "authorization"));

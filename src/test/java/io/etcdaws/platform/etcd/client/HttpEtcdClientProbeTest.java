@@ -119,7 +119,7 @@ class HttpEtcdClientProbeTest extends HttpEtcdClientFixture {
         HoldsData data = (HoldsData) await(seen.get(2).get(4));
         assertEquals("3.5.0", data.clusterVersion());
         assertEquals(2, data.members().size());
-        Forming forming = (Forming) await(seen.get(4).get(0));
+        Forming forming = (Forming) await(seen.get(4).getFirst());
         assertEquals(ClusterId.parseHex(Transcripts.HEX_CLUSTER), forming.cluster());
         assertEquals("17076653386407511093", forming.members().get(1).id().toDecimal());
         assertRejected(await(seen.get(4).get(4)), "client port cannot be reached");
@@ -148,7 +148,7 @@ class HttpEtcdClientProbeTest extends HttpEtcdClientFixture {
             // A closed connection stays in the backlog.
             try (Socket socket = new Socket()) {
                 socket.connect(neverAccepting.getLocalSocketAddress(), 200);
-            } catch (SocketTimeoutException full) {
+            } catch (SocketTimeoutException _) {
                 return neverAccepting.getLocalPort();
             }
         }
@@ -203,7 +203,7 @@ class HttpEtcdClientProbeTest extends HttpEtcdClientFixture {
         assertEquals(11, seen.position().index());
         assertEquals(Api.V3, seen.versions().api());
 
-        Member started = seen.members().get(0);
+        Member started = seen.members().getFirst();
         assertEquals("n2", started.name());
         assertTrue(started.voter());
         assertEquals(List.of("http://127.0.0.3:2379"), started.clientUrls());
@@ -411,7 +411,7 @@ class HttpEtcdClientProbeTest extends HttpEtcdClientFixture {
     void anEtcdThatStartsDuringTheProbeIsNotTakenForUnreadable() {
         int opensLate = ScriptedServer.refusingPort();
         List<ScriptedServer> opened = new CopyOnWriteArrayList<>();
-        peerPort(peerPort, "3.5.0").on("GET /version", request -> {
+        peerPort(peerPort, "3.5.0").on("GET /version", _ -> {
             opened.add(ScriptedServer.start(opensLate, server -> serving(server, "3.5.16")));
             return json(200, "{\"etcdserver\":\"3.5.16\",\"etcdcluster\":\"3.5.0\"}");
         });

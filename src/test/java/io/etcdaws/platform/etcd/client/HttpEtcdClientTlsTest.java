@@ -49,7 +49,7 @@ class HttpEtcdClientTlsTest extends HttpEtcdClientFixture {
     void readsAnEtcdThatRequiresAClientCertificate() throws Exception {
         assertInstanceOf(Serving.class, probe(url));
         X509Certificate shown =
-                PemFixtures.pem(PemFixtures.SERVER_CERTIFICATE).certificates().get(0);
+                PemFixtures.pem(PemFixtures.SERVER_CERTIFICATE).certificates().getFirst();
         assertEquals(Optional.of(shown.getNotAfter().toInstant()), credentials.expiryAt("127.0.0.1"));
         assertEquals(Optional.empty(), credentials.expiryAt("127.0.0.2"));
         settings.set("tls.client.certFile", Optional.empty()).set("tls.client.keyFile", Optional.empty());

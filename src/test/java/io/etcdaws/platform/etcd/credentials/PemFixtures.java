@@ -101,7 +101,7 @@ public final class PemFixtures {
         try {
             KeyStore keys = KeyStore.getInstance("JKS"); // PKCS12 hashes the password 10,000 times
             keys.load(null, null);
-            keys.setCertificateEntry("ca", pem(CA).certificates().get(0));
+            keys.setCertificateEntry("ca", pem(CA).certificates().getFirst());
             keys.setKeyEntry(
                     "server",
                     pem(SERVER_KEY).privateKey(),

@@ -68,7 +68,7 @@ class RestoringNodeRulesTest {
                 .peer("b", "not-serving");
         RestoringNodeRules.Start wait = start(scene);
         assertEquals(Kind.MUST_WAIT, wait.kind());
-        assertTrue(wait.instances().get(0).startsWith("i-0000000b"), wait::toString);
+        assertTrue(wait.instances().getFirst().startsWith("i-0000000b"), wait::toString);
     }
 
     @Test
