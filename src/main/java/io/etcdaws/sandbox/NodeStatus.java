@@ -5,6 +5,7 @@ import io.etcdaws.model.advice.Fix;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -63,7 +64,7 @@ record NodeStatus(
         // The sandbox reports a frozen etcd itself, with its own command.
         Stream<ReportedCondition> found =
                 conditions.stream().filter(it -> !it.kind().equals("etcd-hangs"));
-        Stream<ReportedCondition> waiting = Stream.ofNullable(decision)
+        Stream<ReportedCondition> waiting = Optional.ofNullable(decision).stream()
                 .map(it -> new ReportedCondition("", it.why(), Objects.requireNonNullElse(it.advice(), List.of())))
                 .filter(wait -> stuck && !wait.advice().isEmpty())
                 .filter(wait -> conditions.stream().noneMatch(it -> it.advice().equals(wait.advice())));

@@ -421,6 +421,7 @@ public final class DatabaseFile implements Closeable {
         return whole;
     }
 
+    @SuppressWarnings("MustBeClosedChecker") // The arena is closed with this file.
     private MemorySegment mappedUpTo(long end) throws IOException {
         if (mapped.isEmpty() || mapped.get().byteSize() < end) {
             mappings = mappings.or(() -> Optional.of(Arena.ofShared()));
