@@ -31,7 +31,9 @@ record RootRoleReader(MaintenanceClient client, EtcdSettings settings, Duration 
             return Optional.of(EtcdException.of(e))
                     .filter(it -> it.kind() != Kind.UNSUPPORTED)
                     .map(it -> new RootRoleCheck.Failure(
-                            settings.login().username(), it.kind() == Kind.DENIED, it.detail()));
+                            settings.login().username().filter(_ -> it.isMissingRole()),
+                            it.kind() == Kind.DENIED,
+                            it.detail()));
         }
     }
 }

@@ -18,10 +18,10 @@ public final class RootRoleCheck {
     /**
      * A call that needs the role root has failed.
      *
-     * @param user the user that this node logs in as; empty if it has a token, or no login
+     * @param userWithoutRole the user that this node has logged in as; empty if it has a token, or if its login has failed
      * @param isDenied false if etcd has not decided the call
      */
-    public record Failure(Optional<String> user, boolean isDenied, String reason) {}
+    public record Failure(Optional<String> userWithoutRole, boolean isDenied, String reason) {}
 
     private RootRoleCheck() {}
 
@@ -73,8 +73,7 @@ public final class RootRoleCheck {
                 Kind.ETCD_DENIED,
                 "etcd denies this node the role root, so it cannot replace a lost member or save a snapshot: "
                         + failure.reason(),
-                failure.user()
-                        .filter(_ -> failure.reason().contains("permission denied"))
+                failure.userWithoutRole()
                         .map(user -> Fix.of("give its user that role", ExternalCommand.grantRootRole(user)))
                         .orElseGet(
                                 () -> Fix.of(

@@ -85,6 +85,11 @@ public final class EtcdException extends RuntimeException {
         return detail().contains("required revision is a future revision");
     }
 
+    /** Whether etcd has accepted the login, but its user lacks a role for the call. */
+    public boolean isMissingRole() {
+        return detail().contains("permission denied");
+    }
+
     /** If the wait is cancelled, a stream that the call still opens is closed. */
     public static <T> T await(CompletionStage<T> call) {
         try {

@@ -60,7 +60,7 @@ class RootRoleCheckTest {
                 onPermissions(DENIED).problem().fix().commands());
         for (Failure other : List.of(
                 new Failure(Optional.empty(), true, "etcdserver: permission denied"),
-                new Failure(Optional.of("agent"), true, "authentication failed"))) {
+                new Failure(Optional.empty(), true, "authentication failed"))) {
             assertTrue(onPermissions(other).fails());
             assertEquals(List.of(), onPermissions(other).problem().fix().commands());
         }
