@@ -75,6 +75,15 @@ class IsolatedNodeTest {
     }
 
     @Test
+    void aRestoreOnAnUnreachedNodeMayHaveFinished() {
+        Scene scene = member("a voter no-quorum; b voter silent; c voter silent")
+                .tag("replacing c2 on i-0000000b replaces c1");
+        String fix = Diagnoses.problems(Diagnoses.input(scene)).getFirst().fix().toString();
+
+        assertTrue(fix.matches("(?s)before any restart or restore.*Otherwise let the restore finish.*"), fix);
+    }
+
+    @Test
     void enoughVotersThatAnswerAreElectingALeaderAndNeedNoRestore() {
         Finding found = noQuorum(member("a voter no-quorum; b voter no-quorum; c voter hangs"));
 

@@ -26,8 +26,8 @@ public record MissingQuorumAdvice(ClusterView view, Observation seen) {
         int voters = view.voters().size();
         Optional<Problem> restore = UnfinishedRestore.in(seen).map(UnfinishedRestore::problem);
         if (restore.isPresent()) {
-            return condition(
-                    "has no quorum, and " + restore.get().text(), restore.get().fix());
+            return new Finding(
+                    Finding.Kind.NO_QUORUM, restore.get().after("cluster " + view.id() + " has no quorum, and "));
         }
         if (voters == 0) {
             return condition(

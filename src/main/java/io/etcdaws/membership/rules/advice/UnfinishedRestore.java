@@ -69,7 +69,12 @@ public record UnfinishedRestore(PendingRestore restore, Observation seen) {
         return new Problem("a restore has not finished: " + state(), fix());
     }
 
+    /** The restored cluster may already serve where this node cannot see it. */
     public Fix fix() {
+        return seen.isSelf(restore.on()) ? toFinish() : NodeFaultAdvice.unlessIsolated(toFinish(), seen);
+    }
+
+    private Fix toFinish() {
         if (isAbandoned()) {
             return restore.limit()
                     .flatMap(ReplaceableRevisionLimit::exceededOn)
