@@ -123,7 +123,7 @@ class FaultsTest(WatchedPageTest):
         page.wait_for_condition(0, "may be the isolated one")
         page.shoot("isolated")
         page.type(f"on {node.split()[1]} etcd-aws status")
-        page.wait_for("#timeline", "exit code")
+        page.wait_for("#timeline", "(?s)exit code.*etcd-aws status +# on")
 
         self.assertEqual(f"{node} is isolated\nTo fix: choose Reconnect on its card, or type: heal {node.split()[1]}", page.read("#problems").strip())
         self.assertRegex("".join(page.printed), "(?s)may be the isolated one.*before any restart or restore")
@@ -194,7 +194,7 @@ class FaultsTest(WatchedPageTest):
         page.click(f"Restore here: {page.nodes()[0]}")
         page.wait_for("#output", "--replace")
         page.shoot("refusal")
-        self.assertNotRegex(page.read("#output"), r"\dZ (ERROR|WARN|INFO)")
+        self.assertNotRegex(page.read("#output"), "ERROR|WARN|INFO")
         self.assertNotRegex(page.read("#head"), "ERROR|--replace|Restoring")
         page.click("Close")
 
@@ -247,8 +247,8 @@ class TypedAdviceTest(WatchedPageTest):
         page.shoot("one-is-left")
         page.type("etcd-aws snapshot restore latest")
         page.wait_for("#answer", "Restoring on node 1")
-        page.wait_for("#timeline", "exit code")
-        self.assertIn("(exit code 0)", "".join(page.printed))
+        page.wait_for("#timeline", "(?s)exit code.*restore latest --yes")
+        self.assertRegex(page.read("#timeline"), r"(?s)\(exit code 0\).*restore latest --yes")
 
 
 class StoriesTest(WatchedPageTest):
