@@ -39,7 +39,7 @@ record NewestStateTransfer(RestoreRequest request, RestoreWorkspace workspace) {
         boolean isOwn = newest.equals(data);
         try (DatabaseFile target = new DatabaseFile(data.file());
                 DatabaseFile other = new DatabaseFile(newest.file());
-                UndoScratchSpace scratch = new UndoScratchSpace(workspace.file(""), workspace::requireRoomToEdit)) {
+                UndoScratchSpace scratch = new UndoScratchSpace(workspace.file(""), workspace::requireRoomToSort)) {
             DatabaseFile from = isOwn ? target : other;
             LeaseTransfer transfer =
                     new LeaseTransfer(target, Optional.of(from).filter(_ -> !request.revokesLeases()), isRepeated);

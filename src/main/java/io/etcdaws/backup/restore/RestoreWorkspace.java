@@ -102,14 +102,19 @@ final class RestoreWorkspace implements Closeable {
      * @param temporary the bytes that are deleted before the database is copied
      */
     void requireRoomToGrow(long size, long added, long temporary) throws IOException {
-        requireRoomToEdit(added + Math.max(0, (copies - 1) * (size + added) - temporary));
+        long forCopies = Math.max(0, (copies - 1) * (size + added) - temporary);
+        requireRoomToEdit("the transfer of the leases and users", added + forCopies);
     }
 
-    /** Fails unless an edit of the leases and users can write this many bytes. */
-    void requireRoomToEdit(long bytes) throws IOException {
+    /** Fails unless this many bytes can be sorted. Only the sort shows by how much the database will grow. */
+    void requireRoomToSort(long bytes) throws IOException {
+        requireRoomToEdit("the comparison of the keys with a lease", bytes);
+    }
+
+    private void requireRoomToEdit(String name, long bytes) throws IOException {
         long missing = bytes - usable();
         if (missing > 0) {
-            throw new NoRoomToEdit(describeLack("the transfer of the leases and users", missing));
+            throw new NoRoomToEdit(describeLack(name, missing));
         }
     }
 

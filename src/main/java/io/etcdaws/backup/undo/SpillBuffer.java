@@ -12,7 +12,7 @@ import java.nio.ByteBuffer;
 /** Holds bytes that do not fit into memory in an {@link UnlinkedTempFile}. It joins small writes, and checks the free space. */
 final class SpillBuffer implements Closeable {
     private static final int BUFFER_BYTES = 16 * 1024;
-    static final long BYTES_BETWEEN_CHECKS = 16L * 1024 * 1024;
+    private static final long MOST_BYTES_BETWEEN_CHECKS = 16L * 1024 * 1024;
 
     private final UndoScratchSpace scratch;
     private final UnlinkedTempFile file;
@@ -32,8 +32,8 @@ final class SpillBuffer implements Closeable {
     long append(byte[] bytes) throws IOException {
         long start = size();
         if (start + bytes.length > checked) {
-            scratch.requireSpace(BYTES_BETWEEN_CHECKS + bytes.length);
-            checked = start + bytes.length + BYTES_BETWEEN_CHECKS;
+            scratch.requireSpace(bytes.length + marginAt(start));
+            checked = start + bytes.length + marginAt(start);
         }
         if (bytes.length > unwritten.remaining()) {
             flush();
@@ -44,6 +44,11 @@ final class SpillBuffer implements Closeable {
             unwritten.put(bytes);
         }
         return start;
+    }
+
+    /** Returns how many further bytes a check of the free space covers. A small buffer thus needs little space. */
+    static long marginAt(long size) {
+        return Math.clamp(size, BUFFER_BYTES, MOST_BYTES_BETWEEN_CHECKS);
     }
 
     private void flush() throws IOException {

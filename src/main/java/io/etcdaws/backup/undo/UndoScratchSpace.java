@@ -56,7 +56,7 @@ public final class UndoScratchSpace implements Closeable {
 
     /** Fails unless its buffers can take this many bytes. */
     public void requireSpaceForBuffers(long bytes) throws IOException {
-        requireSpace(bytes + SpillBuffer.BYTES_BETWEEN_CHECKS);
+        requireSpace(bytes + SpillBuffer.marginAt(bytes));
     }
 
     private static void requireSpare(Path parent, long bytes) throws IOException {
