@@ -144,7 +144,7 @@ class PrintedDurationsTest {
         public @Nullable Void visitNewClass(NewClassTree tree, @Nullable Void nothing) {
             return tree.getIdentifier().toString().equals("IllegalStateException")
                     ? null
-                    : super.visitNewClass(tree, nothing);
+                    : super.visitNewClass(tree, null);
         }
 
         @Override
@@ -153,13 +153,13 @@ class PrintedDurationsTest {
                 check(tree.getLeftOperand());
                 check(tree.getRightOperand());
             }
-            return super.visitBinary(tree, nothing);
+            return super.visitBinary(tree, null);
         }
 
         @Override
         public @Nullable Void visitCompoundAssignment(CompoundAssignmentTree tree, @Nullable Void nothing) {
             check(tree.getExpression());
-            return super.visitCompoundAssignment(tree, nothing);
+            return super.visitCompoundAssignment(tree, null);
         }
 
         @Override
@@ -167,7 +167,7 @@ class PrintedDurationsTest {
             if (tree.getName().contentEquals("toString")) {
                 check(tree.getQualifierExpression());
             }
-            return super.visitMemberReference(tree, nothing);
+            return super.visitMemberReference(tree, null);
         }
 
         @Override
@@ -181,7 +181,7 @@ class PrintedDurationsTest {
                     check(call.getExpression());
                 }
             }
-            return super.visitMethodInvocation(tree, nothing);
+            return super.visitMethodInvocation(tree, null);
         }
 
         private void check(ExpressionTree printed) {

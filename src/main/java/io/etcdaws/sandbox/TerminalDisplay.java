@@ -72,8 +72,9 @@ final class TerminalDisplay {
     /** Never redraws if {@code plain}. */
     static TerminalDisplay of(PrintStream out, boolean typedIn, boolean plain) {
         boolean dumb = "dumb".equals(System.getenv("TERM")) || System.getenv("TERM") == null;
-        Console console = System.console();
-        boolean terminal = console != null && console.isTerminal();
+        boolean terminal = Optional.ofNullable(System.console())
+                .filter(Console::isTerminal)
+                .isPresent();
         return new TerminalDisplay(out, !plain && !dumb && terminal, typedIn, TerminalDisplay::askStty);
     }
 

@@ -32,7 +32,9 @@ class BackoffTest {
 
     @Test
     void theLimitAlsoHoldsAfterTheFirstFailure() {
-        assertEquals(FIRST, Backoff.doubling(LONGEST, FIRST).after(1));
+        assertEquals(
+                FIRST,
+                Backoff.doubling(/* first= */ LONGEST, /* longest= */ FIRST).after(1));
     }
 
     @Test
