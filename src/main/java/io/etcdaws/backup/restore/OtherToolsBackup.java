@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -159,17 +160,29 @@ final class OtherToolsBackup {
         }
     }
 
-    /** Returns the log of a copied data directory, unless it is known to have no request that this database lacks. */
-    static Optional<Path> logBeside(Path database) {
-        Path log = database.resolveSibling("../wal").normalize();
-        if (!database.endsWith("snap/db") || Files.notExists(log)) {
-            return Optional.empty();
-        }
+    /** Returns the log of a copied data directory, unless it is known to have no request that this database lacks. Warns of a log that does not fit. */
+    static Optional<Path> logBeside(Path database, Consumer<String> warning) throws IOException {
+        // A pipe has no real path.
+        Path real = Files.isRegularFile(database) ? database.toRealPath() : database;
+        return Stream.of(database, real)
+                .filter(it -> it.endsWith("snap/db"))
+                .map(it -> it.resolveSibling("../wal").normalize())
+                .filter(log -> !Files.notExists(log))
+                .findFirst()
+                .filter(log -> mayContinue(log, database, warning));
+    }
+
+    private static boolean mayContinue(Path log, Path database, Consumer<String> warning) {
         try {
-            return WalTail.of(database, log).requests().isEmpty() ? Optional.empty() : Optional.of(log);
+            Optional<String> mismatch = WalTail.findMismatch(database, log);
+            mismatch.ifPresent(
+                    why -> warning.accept(
+                            "The log in " + log + " " + why
+                                    + ", so it is not applied. The member's last writes may be missing. To keep them, copy its whole data directory again"));
+            return mismatch.isEmpty() && !WalTail.of(database, log).requests().isEmpty();
         } catch (IOException _) {
             // The restore reads it again, and says how to do without it.
-            return Optional.of(log);
+            return true;
         }
     }
 

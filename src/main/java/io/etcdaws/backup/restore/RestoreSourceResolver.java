@@ -359,7 +359,9 @@ final class RestoreSourceResolver {
         OtherToolsBackup.warnOfDeltas(file).ifPresent(ports.operator()::warn);
         RestoreSource data = RestoreSource.file(
                 name.fileName(), Files.getLastModifiedTime(file).toInstant(), () -> Files.newInputStream(file));
-        return OtherToolsBackup.logBeside(file).map(data::withLog).orElse(data);
+        return OtherToolsBackup.logBeside(file, ports.operator()::warn)
+                .map(data::withLog)
+                .orElse(data);
     }
 
     private void requireReadable(Path file, DataName.MayBeFile name) throws CommandFailedException, IOException {

@@ -1,5 +1,8 @@
 package io.etcdaws.platform.datadir;
 
+import io.etcdaws.model.DataDirectory.Identity;
+import io.etcdaws.model.etcd.Member;
+import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.platform.files.SizeLimitedReader;
 import io.etcdaws.platform.protobuf.EtcdFieldNumbers;
 import io.etcdaws.platform.protobuf.ProtobufReader;
@@ -18,6 +21,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
@@ -79,6 +83,21 @@ public record WalTail(List<Request> requests) {
             }
         }
         return new WalTail(List.copyOf(requests));
+    }
+
+    /** Returns why a log that lies beside a copied database does not continue it. A database that names no entry or no member cannot tell. */
+    public static Optional<String> findMismatch(Path database, Path log) throws IOException {
+        try (DatabaseFile file = new DatabaseFile(database)) {
+            long applied = file.appliedEntry();
+            List<MemberId> members = file.members().stream().map(Member::id).toList();
+            Optional<MemberId> owner = WalIdReader.readIdentity(log).map(Identity::member);
+            if (!members.isEmpty() && owner.isPresent() && !members.contains(owner.get())) {
+                return Optional.of("belongs to no member of this database's cluster");
+            }
+            return applied > 0 && entriesAfter(applied - 1, log).isEmpty()
+                    ? Optional.of("ends before this database")
+                    : Optional.empty();
+        }
     }
 
     private static NavigableMap<Long, Request> entriesAfter(long applied, Path log) throws IOException {

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
@@ -25,7 +26,7 @@ class OtherToolsIT extends RecordingTest {
     /**
      * Each row has the tool, the commands that leave what it leaves, what the operator names, and what the last restore prints. The test follows the
      * advice of each refusal. The files of real etcd are in {@code $S}: {@code old.db} has revision 2, {@code new.db} has revision 3, and the log of
-     * {@code data} has revision 4.
+     * {@code data} has revision 4. The log in {@code foreign} is longer, and from another cluster.
      */
     private static final String BACKUPS = """
             etcdctl             | cp $S/new.db snapshot.db                                              | snapshot.db    | (revision 3,
@@ -33,6 +34,10 @@ class OtherToolsIT extends RecordingTest {
             etcdctl, its folder | cp $S/old.db a.db; head -c 10000 $S/new.db >b.db.part                 | .              | (revision 2,
             cp of the database  | cp $S/data/member/snap/db .                                           | db             | (revision 3,
             cp of the directory | cp -r $S/data .                                                       | data           | (revision 4,
+            a link into it      | cp -r $S/data .; ln -s data/member/snap/db link.db                    | link.db        | (revision 4,
+            its log, cut off    | cp -r $S/data .; truncate -s 100 data/member/wal/*.wal                | data           | ends before this database
+            another member's log | mkdir member; cp -r $S/data/member/snap $S/foreign/wal member        | .              | (revision 3,
+            the same, its warning | mkdir member; cp -r $S/data/member/snap $S/foreign/wal member       | .              | belongs to no member
             tar of it           | tar -C $S -czf etcd.tgz data                                          | etcd.tgz       | (revision 4,
             zip of it           | $JAR -cMf etcd.zip -C $S data                                         | etcd.zip       | Unpack it with unzip
             zip of two          | $JAR -cMf all.zip -C $S old.db -C $S new.db                           | all.zip        | Unpack it with unzip
@@ -75,6 +80,16 @@ class OtherToolsIT extends RecordingTest {
         node.wipeData();
     }
 
+    private void saveForeignLog() throws IOException {
+        LabNode node = groupOf(1).serving().node(0);
+        KeyClient etcd = new KeyClient(node);
+        IntStream.range(0, 40).forEach(_ -> etcd.write("key", "foreign"));
+        node.terminate();
+        Path copy = Files.createDirectories(samples().resolve("foreign"));
+        Processes.run("cp -r " + node.dataDirectory() + "/member/wal " + copy);
+        node.wipeData();
+    }
+
     /** Later releases of etcdctl no longer have the command {@code backup}. */
     private void saveWithEtcdctlBackup() {
         LabNode node = groupOf(1, Etcd.V3_5).serving().node(0);
@@ -91,6 +106,7 @@ class OtherToolsIT extends RecordingTest {
     @TestFactory
     Stream<DynamicTest> eachBackupIsRestoredOrTheRefusalSaysWhatToName() throws IOException {
         saveSamples();
+        saveForeignLog();
         saveWithEtcdctlBackup();
         LabNode node = groupOf(1).serving().node(0).knowingItsData();
         return BACKUPS.lines()
@@ -107,6 +123,10 @@ class OtherToolsIT extends RecordingTest {
         Processes.Result last = followAdvice(node, backup.resolve(named).toString());
 
         assertSays(last.toString(), expected);
+        assertEquals(
+                commands.contains("truncate") || commands.contains("foreign"),
+                last.toString().contains("so it is not applied"),
+                last::toString);
         assertEquals(
                 last.stdout().contains("The test restore has passed") ? 0 : ExitCode.CONFIGURATION.code(),
                 last.exitCode(),
