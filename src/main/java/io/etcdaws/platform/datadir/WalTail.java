@@ -37,6 +37,9 @@ public record WalTail(List<Request> requests) {
     private static final Set<Integer> WRITES = Set.of(
             4, 5, EtcdFieldNumbers.INTERNAL_RAFT_REQUEST_TXN, EtcdFieldNumbers.INTERNAL_RAFT_REQUEST_LEASE_REVOKE);
 
+    /** {@code etcdctl backup} replaces the members in its copy of the database with this one, and gives the log another id. */
+    private static final String MEMBER_OF_ETCDCTL_BACKUP = "etcdctl-v2-backup";
+
     /** Says where a request is in a file of the log. */
     public record Request(Path file, long offset, long length) {
         public void copyTo(OutputStream out) throws IOException {
@@ -89,7 +92,10 @@ public record WalTail(List<Request> requests) {
     public static Optional<String> findMismatch(Path database, Path log) throws IOException {
         try (DatabaseFile file = new DatabaseFile(database)) {
             long applied = file.appliedEntry();
-            List<MemberId> members = file.members().stream().map(Member::id).toList();
+            List<MemberId> members = file.members().stream()
+                    .filter(it -> !it.name().equals(MEMBER_OF_ETCDCTL_BACKUP))
+                    .map(Member::id)
+                    .toList();
             Optional<MemberId> owner = WalIdReader.readIdentity(log).map(Identity::member);
             if (!members.isEmpty() && owner.isPresent() && !members.contains(owner.get())) {
                 return Optional.of("belongs to no member of this database's cluster");
