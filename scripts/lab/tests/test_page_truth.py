@@ -12,7 +12,7 @@ import pytest
 from support import ROOT, run
 from test_page import Sandbox
 
-pytestmark = [pytest.mark.suite(name="page"), pytest.mark.jar]
+pytestmark = [pytest.mark.suite(name="page-faults"), pytest.mark.jar]
 
 PHONE = (360, 700)
 WATCH = """

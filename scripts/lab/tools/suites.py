@@ -177,6 +177,7 @@ ALL = [
     python("acceptance-checks", "acceptance deploy"),
     python("permissions", "deploy membership backup"),
     python("page", "health sandbox"),
+    python("page-faults", "health sandbox"),
     python("benchmark", "backup"),
     python("demo", "sandbox"),
     Suite("root-unit", unit_tests("-Dgroups=root -DexcludedGroups="), ("node",), needs_root=True, after=("classes",)),
