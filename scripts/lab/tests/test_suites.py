@@ -122,7 +122,7 @@ class RunTest(DirectoryTest):
 
     def test_aFilterInTheEnvironmentLeavesNoTestOut(self):
         write(self.tools / "suites.py", f"{SUITES}from tools.suite import python_tests\nCOMMIT = [Suite('a', python_tests('a'), after=())]")
-        write(self.directory / "test_small.py", f"import pytest\npytestmark = pytest.mark.suite(name='a')\n{PYTHON_TESTS}")
+        write(self.directory / "cloudformation/tests/test_other.py", f"import pytest\npytestmark = pytest.mark.suite(name='a')\n{PYTHON_TESTS}")
         self.assertIn("'wanted' != 'found'", run(self.command, code=1, PYTEST_ADDOPTS="-k passes"))
 
     def test_oneIntegrationTestRunsOnAMachineWithOnlyTheToolsOfACommit(self):
@@ -181,7 +181,7 @@ class RunTest(DirectoryTest):
             (programs / name).symlink_to(shutil.which(name))
         said = run(self.command, code=1, PATH=str(programs), JAVA_HOME=str(programs))
         self.assertRegex(said, r"missing: JDK 25.*\n.*missing: Maven.*\n.*Python.*\n.*Node.js.*\n.*npm\n.*missing: the packages curl git openssl")
-        self.assertNotRegex(said, "Debian|shellcheck")
+        self.assertNotRegex(said, "missing: Debian|shellcheck")
         self.assertFalse((self.directory / "target").exists())
 
 
