@@ -8,7 +8,6 @@ import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.advice.ShellCommand;
 import io.etcdaws.model.etcd.SnapshotId;
-import io.etcdaws.platform.datadir.WalTail;
 import io.etcdaws.platform.os.ProcessUser;
 import java.io.IOException;
 import java.net.URI;
@@ -24,14 +23,10 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
-import java.util.function.Consumer;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Knows how other tools leave a backup on a disk: which files in a directory are snapshots, and what lies beside a snapshot. */
+/** Knows how other tools leave a backup on a disk: which files in a directory are snapshots, so that the operator can name one. */
 final class OtherToolsBackup {
     /** Enough for a directory of several clusters, each with its copies of a data directory. */
     private static final int DEEPEST = 7;
@@ -40,9 +35,6 @@ final class OtherToolsBackup {
     private static final int MOST_FILES = 20_000;
 
     private static final int MOST_ADVISED = 3;
-
-    /** Gardener names a file by its kind, its first and last revision, and its time. */
-    private static final Pattern GARDENER = Pattern.compile("(Full|Incr)-\\d+-(\\d{1,18})-\\d+(\\..*)?");
 
     private record Found(Path file, FileTime changed) {}
 
@@ -158,55 +150,5 @@ final class OtherToolsBackup {
             isComplete = false;
             return false;
         }
-    }
-
-    /** Returns the log of a copied data directory, unless it is known to have no request that this database lacks. Warns of a log that does not fit. */
-    static Optional<Path> logBeside(Path database, Consumer<String> warning) throws IOException {
-        // A pipe has no real path.
-        Path real = Files.isRegularFile(database) ? database.toRealPath() : database;
-        return Stream.of(database, real)
-                .filter(it -> it.endsWith("snap/db"))
-                .map(it -> it.resolveSibling("../wal").normalize())
-                .filter(log -> !Files.notExists(log))
-                .findFirst()
-                .filter(log -> mayContinue(log, database, warning));
-    }
-
-    private static boolean mayContinue(Path log, Path database, Consumer<String> warning) {
-        try {
-            Optional<String> mismatch = WalTail.findMismatch(database, log);
-            mismatch.ifPresent(
-                    why -> warning.accept(
-                            "The log in " + log + " " + why
-                                    + ", so it is not applied. The member's last writes may be missing. To keep them, copy its whole data directory again"));
-            return mismatch.isEmpty() && !WalTail.of(database, log).requests().isEmpty();
-        } catch (IOException _) {
-            // The restore reads it again, and says how to do without it.
-            return true;
-        }
-    }
-
-    /** Returns a warning if this is a full snapshot of Gardener, and the delta snapshots beside it have later changes. */
-    static Optional<String> warnOfDeltas(Path snapshot) {
-        OptionalLong full = lastRevision("Full", String.valueOf(snapshot.getFileName()));
-        if (full.isEmpty()) {
-            return Optional.empty();
-        }
-        return Stream.ofNullable(snapshot.resolveSibling(".").toFile().list())
-                .flatMap(Stream::of)
-                .flatMap(name -> lastRevision("Incr", name).stream().boxed())
-                .filter(revision -> revision > full.getAsLong())
-                .max(Comparator.naturalOrder())
-                .map(
-                        revision ->
-                                "The delta snapshots beside this file have later changes, up to revision " + revision
-                                        + ", which will be lost. To keep them, run etcdbrctl restore, and name the data directory that it makes");
-    }
-
-    private static OptionalLong lastRevision(String kind, String name) {
-        Matcher parts = GARDENER.matcher(name);
-        return parts.matches() && parts.group(1).equals(kind)
-                ? OptionalLong.of(Long.parseLong(parts.group(2)))
-                : OptionalLong.empty();
     }
 }

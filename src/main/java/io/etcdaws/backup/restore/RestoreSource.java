@@ -1,6 +1,7 @@
 package io.etcdaws.backup.restore;
 
 import io.etcdaws.backup.changes.FetchedChanges;
+import io.etcdaws.backup.restore.rules.InventoryEntry;
 import io.etcdaws.backup.restore.rules.RestoreCandidate;
 import io.etcdaws.backup.rules.DataStateVersion;
 import io.etcdaws.backup.snapshot.Snapshot;
@@ -25,13 +26,15 @@ import java.util.function.Supplier;
  * @param description the description of the snapshot, if it is a stored one
  * @param changes the recorded changes that are replayed after the snapshot is read
  * @param log the write-ahead log of a database whose etcd is stopped or has no quorum, if that log has later requests
+ * @param beside what lies beside a file, and cannot be restored with it
  */
 record RestoreSource(
         RestoreCandidate candidate,
         Optional<Snapshot> description,
         Opener opener,
         Optional<FetchedChanges> changes,
-        Optional<Path> log) {
+        Optional<Path> log,
+        Optional<InventoryEntry.Beside> beside) {
     /** Opens a snapshot in any form that {@link SnapshotFile} knows. */
     interface Opener {
         InputStream open() throws IOException, CommandFailedException;
@@ -39,7 +42,12 @@ record RestoreSource(
 
     static RestoreSource stored(RestoreCandidate candidate, Snapshot snapshot, SnapshotRepository snapshots) {
         return new RestoreSource(
-                candidate, Optional.of(snapshot), () -> snapshots.open(snapshot), Optional.empty(), Optional.empty());
+                candidate,
+                Optional.of(snapshot),
+                () -> snapshots.open(snapshot),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty());
     }
 
     /** Returns the source for a file. Its cluster is unknown, and so is its revision until the file is read. */
@@ -49,7 +57,8 @@ record RestoreSource(
     }
 
     static RestoreSource of(RestoreCandidate candidate, Opener opener) {
-        return new RestoreSource(candidate, Optional.empty(), opener, Optional.empty(), Optional.empty());
+        return new RestoreSource(
+                candidate, Optional.empty(), opener, Optional.empty(), Optional.empty(), Optional.empty());
     }
 
     /** Returns the size of the database, or empty if it is not known before the data is read. */
@@ -80,14 +89,18 @@ record RestoreSource(
     }
 
     RestoreSource withLog(Path directory) {
-        return new RestoreSource(candidate, description, opener, changes, Optional.of(directory));
+        return new RestoreSource(candidate, description, opener, changes, Optional.of(directory), beside);
+    }
+
+    RestoreSource with(InventoryEntry.Beside found) {
+        return new RestoreSource(candidate, description, opener, changes, log, Optional.of(found));
     }
 
     RestoreSource as(RestoreCandidate other) {
-        return new RestoreSource(other, description, opener, changes, log);
+        return new RestoreSource(other, description, opener, changes, log, beside);
     }
 
     RestoreSource continuedTo(RestoreCandidate replay, FetchedChanges fetched) {
-        return new RestoreSource(replay, description, opener, Optional.of(fetched), log);
+        return new RestoreSource(replay, description, opener, Optional.of(fetched), log, beside);
     }
 }

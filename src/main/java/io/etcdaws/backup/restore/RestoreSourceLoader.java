@@ -108,6 +108,7 @@ final class RestoreSourceLoader {
             readVerdicts(places.nodes().get(), backup().get().backup());
         }
         named.forEach(it -> sources.put(it.candidate().name(), it));
+        add(named.stream().flatMap(it -> it.beside().stream()).toList());
     }
 
     private RestoreSourceLoader(RestoreSourceLoader other, RestoreIntent intent, RestoreWorkspace workspace) {

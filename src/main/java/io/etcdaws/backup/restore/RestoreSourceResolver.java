@@ -356,12 +356,7 @@ final class RestoreSourceResolver {
     RestoreSource file(DataName.MayBeFile name) throws CommandFailedException, IOException {
         Path file = Path.of(name.fileName()).toAbsolutePath();
         requireReadable(file, name);
-        OtherToolsBackup.warnOfDeltas(file).ifPresent(ports.operator()::warn);
-        RestoreSource data = RestoreSource.file(
-                name.fileName(), Files.getLastModifiedTime(file).toInstant(), () -> Files.newInputStream(file));
-        return OtherToolsBackup.logBeside(file, ports.operator()::warn)
-                .map(data::withLog)
-                .orElse(data);
+        return GivenFileReader.read(name.fileName(), file);
     }
 
     private void requireReadable(Path file, DataName.MayBeFile name) throws CommandFailedException, IOException {

@@ -52,8 +52,8 @@ final class WalReader {
         this.listener = listener;
     }
 
-    /** Stops at the first record that is incomplete or damaged. */
-    void readFile(Path file) throws IOException {
+    /** Stops at the first record that is incomplete or damaged, and then returns false. */
+    boolean readFile(Path file) throws IOException {
         crc = 0;
         long size = Files.size(file);
         long left = size;
@@ -63,11 +63,12 @@ final class WalReader {
                 long offset = size - left + Long.BYTES;
                 left -= Long.BYTES + WalIdReader.length(frame) + WalIdReader.padding(frame);
                 if (frame == 0 || left < 0 || !readRecord(in, offset, WalIdReader.length(frame))) {
-                    return;
+                    return frame == 0;
                 }
                 in.skipNBytes(WalIdReader.padding(frame));
             }
         }
+        return left == 0 && size > 0;
     }
 
     /** Returns whether the record is valid. */

@@ -28,8 +28,10 @@ import java.util.TreeMap;
 /**
  * Holds the requests in a member's write-ahead log that its database lacks. etcd acknowledges a write once it is in the log, and saves the database
  * only ten times a second. The log learns even later which entries are committed, so the tail has all of them.
+ *
+ * @param breaksOff whether the log has a hole, or a record that is incomplete or damaged, so that later requests may be missing
  */
-public record WalTail(List<Request> requests) {
+public record WalTail(List<Request> requests, boolean breaksOff) {
     /** Requests from this field on are about the cluster's members and version. A scratch etcd has other members, and would exit. */
     private static final int FIRST_FIELD_OF_CLUSTER = 1300;
 
@@ -74,10 +76,17 @@ public record WalTail(List<Request> requests) {
         try (DatabaseFile file = new DatabaseFile(database)) {
             applied = file.appliedEntry();
         }
+        if (applied == 0) {
+            return new WalTail(List.of(), false);
+        }
+        NavigableMap<Long, Request> entries = new TreeMap<>();
+        boolean breaksOff = false;
+        for (Path file : filesAfter(applied, log)) {
+            breaksOff |= !readEntries(file, applied, entries);
+        }
         List<Request> requests = new ArrayList<>();
-        NavigableMap<Long, Request> entries = applied == 0 ? new TreeMap<>() : entriesAfter(applied, log);
         for (long index = applied + 1; entries.containsKey(index); index++) {
-            Request request = Objects.requireNonNull(entries.get(index));
+            Request request = Objects.requireNonNull(entries.remove(index));
             Set<Integer> fields = request.fields();
             // Only requests of the v3 API have a header.
             if (fields.contains(EtcdFieldNumbers.INTERNAL_RAFT_REQUEST_HEADER)
@@ -85,58 +94,54 @@ public record WalTail(List<Request> requests) {
                 requests.add(request);
             }
         }
-        return new WalTail(List.copyOf(requests));
+        return new WalTail(List.copyOf(requests), breaksOff || !entries.isEmpty());
     }
 
-    /** Returns why a log that lies beside a copied database does not continue it. A database that names no entry or no member cannot tell. */
-    public static Optional<String> findMismatch(Path database, Path log) throws IOException {
+    /** Returns whether a log belongs to none of the members in a database. A database that names no member cannot tell. */
+    public static boolean isOfOtherCluster(Path database, Path log) throws IOException {
         try (DatabaseFile file = new DatabaseFile(database)) {
-            long applied = file.appliedEntry();
             List<MemberId> members = file.members().stream()
                     .filter(it -> !it.name().equals(MEMBER_OF_ETCDCTL_BACKUP))
                     .map(Member::id)
                     .toList();
             Optional<MemberId> owner = WalIdReader.readIdentity(log).map(Identity::member);
-            if (!members.isEmpty() && owner.isPresent() && !members.contains(owner.get())) {
-                return Optional.of("belongs to no member of this database's cluster");
-            }
-            return applied > 0 && entriesAfter(applied - 1, log).isEmpty()
-                    ? Optional.of("ends before this database")
-                    : Optional.empty();
+            return !members.isEmpty() && owner.isPresent() && !members.contains(owner.get());
         }
     }
 
-    private static NavigableMap<Long, Request> entriesAfter(long applied, Path log) throws IOException {
-        // The name of a file ends with the index of its first entry.
+    /** Returns the oldest file first. The name of a file ends with the index of its first entry. */
+    private static List<Path> filesAfter(long applied, Path log) throws IOException {
         List<Path> oldestFirst = new ArrayList<>();
         for (Path file : WalIdReader.in(log).files()) {
-            oldestFirst.add(0, file);
+            oldestFirst.addFirst(file);
             if (file.toString().replaceFirst(".*-", "").compareTo(String.format(Locale.ROOT, "%016x.wal", applied + 1))
                     <= 0) {
                 break;
             }
         }
-        NavigableMap<Long, Request> entries = new TreeMap<>();
-        for (Path file : oldestFirst) {
-            new WalReader(new WalReader.Listener() {
-                        @Override
-                        public void entry(long index, byte[] request) {
-                            entries.tailMap(index).clear();
-                        }
+        return oldestFirst;
+    }
 
-                        @Override
-                        public void requestAt(long index, long offset, long length) {
-                            if (index > applied) {
-                                entries.put(index, new Request(file, offset, length));
-                            }
-                        }
+    /** Returns whether the file could be read to its end. */
+    private static boolean readEntries(Path file, long applied, NavigableMap<Long, Request> entries)
+            throws IOException {
+        return new WalReader(new WalReader.Listener() {
+                    @Override
+                    public void entry(long index, byte[] request) {
+                        entries.tailMap(index).clear();
+                    }
 
-                        @Override
-                        public void snapshot(long index) {}
-                    })
-                    .readFile(file);
-        }
-        return entries;
+                    @Override
+                    public void requestAt(long index, long offset, long length) {
+                        if (index > applied) {
+                            entries.put(index, new Request(file, offset, length));
+                        }
+                    }
+
+                    @Override
+                    public void snapshot(long index) {}
+                })
+                .readFile(file);
     }
 
     /** Returns by how much these requests raise the revision at most. */

@@ -10,7 +10,7 @@ import io.etcdaws.platform.ExitCode;
 public final class RestoreRunningException extends CommandFailedException {
     private final String reason;
 
-    /** {@code other} names that restore, and is empty if it is an earlier release's. */
+    /** {@code other} names that restore, and is empty if it has not written its name into the lock. */
     public RestoreRunningException(String other) {
         super(
                 ExitCode.REFUSED,

@@ -60,6 +60,7 @@ final class DataLossRules {
                         inventory.all(InventoryEntry.Hidden.class).map(it -> hidden(it, data)),
                         unexamined(),
                         otherLocations(),
+                        inventory.all(InventoryEntry.Beside.class).map(DataLossRules::beside),
                         abandoned(data).or(() -> laterCluster(data)).stream(),
                         doubts(data),
                         laterSuspect(data).stream(),
@@ -215,6 +216,22 @@ final class DataLossRules {
                                 "newer data may exist, because etcd-aws " + it.why(),
                                 need == Need.NOTHING ? Fix.NONE : TRY_AGAIN)),
                 inventory.all(InventoryEntry.Skipped.class).map(it -> DataLoss.unread(Need.NOTHING, it.why())));
+    }
+
+    private static DataLoss beside(InventoryEntry.Beside found) {
+        String log = "the member's last writes may be missing, because the log in " + found.detail();
+        Fix copyAgain = Fix.of("to keep them, copy its whole data directory again");
+        return switch (found.kind()) {
+            case BROKEN_LOG -> DataLoss.unread(Need.CONFIRMATION, log + " is cut off or damaged", copyAgain);
+            case FOREIGN_LOG ->
+                DataLoss.unread(Need.CONFIRMATION, log + " belongs to no member of this database's cluster", copyAgain);
+            case GARDENER_DELTAS ->
+                DataLoss.newer(
+                        Need.CONFIRMATION,
+                        "the delta snapshots beside this file have later changes, up to revision " + found.detail()
+                                + ". Only etcdbrctl restore can apply them",
+                        Fix.of("to keep them, run it, and name the data directory that it makes"));
+        };
     }
 
     /** Returns the loss of all that a cluster has written since it abandoned the history of this data. */

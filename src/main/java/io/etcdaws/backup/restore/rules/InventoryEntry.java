@@ -29,6 +29,7 @@ public sealed interface InventoryEntry
                 InventoryEntry.StoreFault,
                 InventoryEntry.Skipped,
                 InventoryEntry.LogTail,
+                InventoryEntry.Beside,
                 InventoryEntry.OtherLocation,
                 InventoryEntry.Recorded,
                 InventoryEntry.Reached,
@@ -134,6 +135,18 @@ public sealed interface InventoryEntry
      * later revision: a leader that was cut off can have requests that the cluster never accepted.
      */
     record LogTail(RestoreCandidate database, long mostRevisions) implements InventoryEntry {}
+
+    /** Something lies beside the file that the operator has named, and shows that a restore of that file may lack later writes. */
+    record Beside(Kind kind, String detail) implements InventoryEntry {
+        public enum Kind {
+            /** The log in this directory is cut off or damaged. Its requests up to that place are applied. */
+            BROKEN_LOG,
+            /** The log in this directory is not applied, because it is from another cluster. */
+            FOREIGN_LOG,
+            /** Gardener's delta snapshots lead to this revision. */
+            GARDENER_DELTAS
+        }
+    }
 
     /** Some data was skipped because it cannot be used, but it hides no newer data. */
     record Skipped(String why) implements InventoryEntry {}

@@ -44,6 +44,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The cluster had the members A, B and C. This node is A. Unless a test says otherwise, only the instances that it names exist. */
@@ -351,6 +352,20 @@ class RestoreSelectionTest {
         withoutQuorum(1, 59);
 
         assertRestores(withoutQuorum(2, 60));
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aFileThatMayLackTheWritesBesideItNeedsConsent(InventoryEntry.Beside.Kind kind) {
+        named = Optional.of(
+                new RestoreCandidate("db", "db", Kind.GIVEN, new DataStateVersion(Optional.empty(), 0, T0), List.of()));
+        assertEquals(Optional.empty(), choice().refusal());
+
+        findings.add(new InventoryEntry.Beside(kind, "9"));
+
+        assertEquals(List.of("db --accept-data-loss"), advice());
+        acceptsLoss = true;
+        assertEquals(Optional.empty(), choice().refusal());
     }
 
     private AuthChangeRanking byUsers(Map<RestoreCandidate, Integer> versions) {
