@@ -1,6 +1,7 @@
 package io.etcdaws.backup.drill;
 
 import io.etcdaws.backup.BackupInventoryBuilder;
+import io.etcdaws.backup.BackupReader;
 import io.etcdaws.backup.changes.FetchedChanges;
 import io.etcdaws.backup.restore.replay.ChangeReplayer;
 import io.etcdaws.backup.restore.rules.PointInTime;
@@ -95,6 +96,10 @@ record ChangeReplayDrill(ChangeReplayer replayer, BackupInventoryBuilder stored,
         FetchedChanges changes = stored.continued(base, until, next, directory).changes();
         Optional<FetchedChanges.Stop> damage = changes.stop().filter(FetchedChanges.Stop::recorded);
         if (damage.isPresent()) {
+            Optional<RestoreCandidate> between = savedMeanwhile(base, next);
+            if (between.isPresent()) {
+                return fetch(base, between);
+            }
             String finding = "the recorded changes end at revision " + changes.revision() + ", because "
                     + damage.get().why();
             throw damage.get()
@@ -103,6 +108,16 @@ record ChangeReplayDrill(ChangeReplayer replayer, BackupInventoryBuilder stored,
                     .orElseGet(() -> new RestoreDrill.WrongData(finding));
         }
         return changes;
+    }
+
+    /** The first recording begins at the newest snapshot, which may have been saved after this drill has read the catalog. */
+    private Optional<RestoreCandidate> savedMeanwhile(RestoreCandidate base, Optional<RestoreCandidate> next)
+            throws IOException {
+        long limit = next.map(it -> it.version().revision()).orElse(Long.MAX_VALUE);
+        return new BackupInventoryBuilder(new BackupReader(stored.backup().files()))
+                .rankingAt(base.version().revision(), base.version().cluster().orElseThrow())
+                .nextSnapshot()
+                .filter(it -> it.version().revision() < limit);
     }
 
     private void requireRoom(long size, FetchedChanges changes, String notes) throws IOException {

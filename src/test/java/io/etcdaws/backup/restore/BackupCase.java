@@ -41,7 +41,7 @@ import java.util.zip.GZIPOutputStream;
  * The backups of {@link RestoreSelectionTableTest}. The intact one has the snapshots 10 and 20 of cluster c1, and its changes up to revision 30.
  * Revision N was made N minutes after noon.
  */
-enum BackupCase {
+public enum BackupCase {
     INTACT,
     NO_LOCATION,
     EMPTY,
@@ -93,7 +93,7 @@ enum BackupCase {
                 .plusSeconds(60 * revision);
     }
 
-    static SnapshotId idOf(long revision) {
+    public static SnapshotId idOf(long revision) {
         return new SnapshotId(Samples.CLUSTER, timeOf(Samples.CLUSTER, revision));
     }
 
@@ -106,7 +106,7 @@ enum BackupCase {
     }
 
     /** Writes the backup of the group {@code etcd} into a directory. */
-    SnapshotStore create(Path store) throws IOException {
+    public SnapshotStore create(Path store) throws IOException {
         Files.createDirectories(store);
         if (this == STORE_IS_DOWN) {
             return down();
