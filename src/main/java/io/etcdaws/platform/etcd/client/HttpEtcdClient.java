@@ -366,7 +366,12 @@ public final class HttpEtcdClient implements MaintenanceClient {
 
     @Override
     public CompletionStage<Long> received(EtcdEndpoint by, MemberId from) {
-        return metrics(by).thenApply(metrics -> metrics.receivedFrom(from));
+        return ask(
+                settings.timeouts().change(),
+                it -> it.get(
+                        settings.httpUrlOf(by),
+                        MemberMetrics.PATH,
+                        reply -> MemberMetrics.of(reply.orRefusal()).receivedFrom(from)));
     }
 
     @Override

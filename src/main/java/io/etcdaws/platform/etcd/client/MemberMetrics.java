@@ -167,6 +167,9 @@ public record MemberMetrics(Map<String, Double> values, Optional<Instant> at) {
 
     /** The bytes that this member has received from another one. They grow with each heartbeat; {@link #connected} stays for minutes. */
     long receivedFrom(MemberId other) {
+        if (values.isEmpty()) {
+            throw new IllegalArgumentException("no metrics of etcd");
+        }
         return values.getOrDefault("etcd_network_peer_received_bytes_total{From=\"" + other + "\"}", 0.0)
                 .longValue();
     }

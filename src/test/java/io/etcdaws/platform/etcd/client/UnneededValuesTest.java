@@ -2,10 +2,13 @@ package io.etcdaws.platform.etcd.client;
 
 import static io.etcdaws.platform.etcd.EtcdException.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.etcdaws.ScriptedServer;
 import io.etcdaws.model.PeerState.Serving;
 import io.etcdaws.model.etcd.Member;
+import io.etcdaws.model.etcd.MemberId;
+import io.etcdaws.platform.etcd.EtcdException;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -38,6 +41,17 @@ class UnneededValuesTest extends HttpEtcdClientFixture {
 
         assertEquals(usual, await(client.metrics(endpoint)));
         assertEquals(OptionalLong.of(2_147_483_648L), await(client.quota(endpoint)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {200, 502})
+    void aPageWithoutMetricsDoesNotProveThatAMemberIsSilent(int status) {
+        clientPort.on("GET /metrics", ScriptedServer.text(NEEDED_METRICS));
+        assertEquals(0, await(client.received(endpoint, new MemberId(1))));
+
+        clientPort.on("GET /metrics", ScriptedServer.http(status, "text/html", "<h1>Try again later</h1>"));
+
+        assertThrows(EtcdException.class, () -> EtcdException.await(client.received(endpoint, new MemberId(1))));
     }
 
     @Test
