@@ -8,7 +8,6 @@ import io.etcdaws.model.Observation;
 import io.etcdaws.model.etcd.EtcdEndpoint;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.platform.etcd.EtcdException;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -46,9 +45,7 @@ final class StalledMemberWaker {
         List<Member> stalled = StalledMemberRules.find(view);
         boolean isNews = !stalled.equals(logged);
         logged = stalled;
-        Optional<EtcdEndpoint> via = view.voters().stream()
-                .filter(view::healthy)
-                .min(Comparator.comparing(voter -> !view.leads(voter)))
+        Optional<EtcdEndpoint> via = StalledMemberRules.voterToAsk(view)
                 .flatMap(voter -> seen.addressOf(voter, view.id()))
                 .map(ports::endpointOf);
         if (stalled.isEmpty() || via.isEmpty()) {

@@ -3,7 +3,9 @@ package io.etcdaws.membership.rules.change;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.etcd.Member;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Finds the members that may serve only after the next entry of the log.
@@ -27,5 +29,10 @@ public final class StalledMemberRules {
                         && view.stateOf(member) instanceof PeerState.HoldsData waiting
                         && waiting.cluster().equals(view.id()))
                 .toList();
+    }
+
+    /** Returns the voter that is asked to add the entry: the leader, or else another healthy one. */
+    public static Optional<Member> voterToAsk(ClusterView view) {
+        return view.voters().stream().filter(view::healthy).min(Comparator.comparing(voter -> !view.leads(voter)));
     }
 }
