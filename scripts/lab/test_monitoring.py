@@ -160,7 +160,7 @@ class MonitoringTest(DirectoryTest):
                 self.assertEqual(set(), used - metrics_of_etcd_aws() - metrics_of_etcd(version, self.directory / version))
 
     def test_allConditionsExist(self) -> None:
-        kinds = re.findall(r"^ +([A-Z_]+)\(", (SOURCE / "model/check/Condition.java").read_text(), flags=re.MULTILINE)
+        kinds = re.findall(r"([A-Z_]+)\(\s*HealthCheckName\.\w+,\s+Source\.(?!DIAGNOSIS)", (SOURCE / "model/check/Finding.java").read_text())
         used = {kind for alert in alerts() for names in re.findall(r'kind!?=~?"([^"]+)"', alert["expr"]) for kind in names.split("|")}
         self.assertEqual(set(), used - {kind.lower() for kind in kinds})
 
