@@ -180,6 +180,7 @@ public final class LiveGroup {
         Awaitility.await("a comparison with all members")
                 .until(() -> new ComparedVotersFile(node.peersFile())
                         .read()
+                        .ifKnown()
                         .filter(it -> it.voters().size() == running.size())
                         .isPresent());
     }

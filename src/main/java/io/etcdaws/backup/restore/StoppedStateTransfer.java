@@ -9,8 +9,10 @@ import io.etcdaws.backup.restore.rules.RestoreRequest;
 import io.etcdaws.backup.restore.rules.stages.RestoreRecord;
 import io.etcdaws.backup.rules.DataStateVersion;
 import io.etcdaws.model.advice.Problem;
+import io.etcdaws.model.check.SafetyCheckResult;
 import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
+import io.etcdaws.platform.ProblemIOException;
 import io.etcdaws.platform.datadir.DataDifferenceNote;
 import io.etcdaws.platform.datadir.SetAsideDatabases;
 import io.etcdaws.platform.datadir.WalTail;
@@ -48,12 +50,19 @@ record StoppedStateTransfer(DataDirectoryPreparer preparer, DataDirectorySwap da
         }
     }
 
+    private static boolean differs(Path database) throws IOException {
+        return switch (DataDifferenceNote.ofDatabase(database).check()) {
+            case SafetyCheckResult.Passed<Path> _ -> false;
+            case SafetyCheckResult.Failed<Path> _ -> true;
+            case SafetyCheckResult.CouldNotRun<Path>(var why) -> throw new ProblemIOException(why);
+        };
+    }
+
     /** Returns false if the state of the plan is still the newest one that is not distrusted. */
     private boolean transfer(RestoreRecord record, RestoreRecord.NewestState planned)
             throws IOException, CommandFailedException {
         Path stopped = data.oldDatabase(record).orElseThrow(() -> new IOException("the old data of this node is gone"));
-        if (!SetAsideDatabases.clusterOf(stopped).equals(Optional.of(planned.cluster()))
-                || DataDifferenceNote.ofDatabase(stopped).exists()) {
+        if (!SetAsideDatabases.clusterOf(stopped).equals(Optional.of(planned.cluster())) || differs(stopped)) {
             return false;
         }
         try (RestoreWorkspace workspace = preparer.workspace().afterStop()) {

@@ -18,6 +18,9 @@ import io.etcdaws.model.OwnDataAgreement;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.check.Finding;
 import io.etcdaws.model.etcd.MemberId;
+import io.etcdaws.model.read.ReadResult.Absent;
+import io.etcdaws.model.read.ReadResult.Known;
+import io.etcdaws.model.read.ReadResult.Unreadable;
 import io.etcdaws.model.time.MonotonicTime;
 import io.etcdaws.platform.config.Settings;
 import io.etcdaws.platform.etcd.EtcdException;
@@ -126,7 +129,14 @@ public record CompareDataJob(
     }
 
     private UnaryOperator<State> compare(State known, Observation seen, ClusterView view) {
-        Optional<LastComparedVoters> stored = store.read();
+        Optional<LastComparedVoters> stored = switch (store.read()) {
+            case Known(var voters) -> Optional.of(voters);
+            case Absent() -> Optional.empty();
+            case Unreadable(var why) -> {
+                log.debug("beginning without the voters of the last comparison: {}", why);
+                yield Optional.empty();
+            }
+        };
         ComparisonFindings before = stored.filter(it ->
                         known.resumes() && known.findings().agreement().of().equals(Optional.of(it.of())))
                 .map(ComparisonFindings::beginningWith)

@@ -15,6 +15,9 @@ import io.etcdaws.model.StoppedMemberData;
 import io.etcdaws.model.TrialStartResult;
 import io.etcdaws.model.TrialStartResult.Outcome;
 import io.etcdaws.model.etcd.EtcdExitErrorParser;
+import io.etcdaws.model.read.ReadResult.Absent;
+import io.etcdaws.model.read.ReadResult.Known;
+import io.etcdaws.model.read.ReadResult.Unreadable;
 import io.etcdaws.platform.config.Settings;
 import io.etcdaws.platform.datadir.DamagedSnapshotException;
 import io.etcdaws.platform.datadir.DataFiles;
@@ -167,7 +170,11 @@ public final class StoppedEtcdExaminer {
     }
 
     private Optional<LastEtcdStartFile> failedStart(StoppedMemberData stopped) {
-        return LastEtcdStartFile.read(peersFile).filter(last -> last.isStill(stopped));
+        return switch (LastEtcdStartFile.read(peersFile).filter(last -> last.isStill(stopped))) {
+            case Known(var last) -> Optional.of(last);
+            // A failed start can lead to a rebuild, so it needs proof. The next start writes the note again.
+            case Absent(), Unreadable<?> _ -> Optional.empty();
+        };
     }
 
     /** Reads etcd's files, or returns empty if etcd runs or they cannot be read. Forgets the last trial if the files have changed. */

@@ -4,9 +4,9 @@ import io.etcdaws.model.DataDirectory.Identity;
 import io.etcdaws.model.LastComparedVoters;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.MemberId;
+import io.etcdaws.model.read.ReadResult;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -22,8 +22,8 @@ public final class ComparedVotersFile implements ComparedVotersStore {
     }
 
     @Override
-    public Optional<LastComparedVoters> read() {
-        return file.read(ComparedVotersFile::parseLine).ifKnown();
+    public ReadResult<LastComparedVoters> read() {
+        return file.read(ComparedVotersFile::parseLine);
     }
 
     private static LastComparedVoters parseLine(String text) {

@@ -7,6 +7,9 @@ import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.MemberId;
+import io.etcdaws.model.read.ReadResult.Absent;
+import io.etcdaws.model.read.ReadResult.Known;
+import io.etcdaws.model.read.ReadResult.Unreadable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -22,9 +25,12 @@ public final class CustomNamePlacementFile {
         this.file = NoteFile.beside(peersFile, ".instances");
     }
 
-    /** Returns the stored placements. A file that cannot be read counts as empty, so it causes no removal of a member. */
     public CustomNamePlacements read() {
-        return file.read(CustomNamePlacementFile::parse).ifKnown().orElse(CustomNamePlacements.NONE);
+        return switch (file.read(CustomNamePlacementFile::parse)) {
+            case Known(var placements) -> placements;
+            // A member without a placement is not removed.
+            case Absent(), Unreadable<?> _ -> CustomNamePlacements.NONE;
+        };
     }
 
     private static CustomNamePlacements parse(String text) {

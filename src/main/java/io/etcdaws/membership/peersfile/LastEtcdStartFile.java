@@ -2,6 +2,7 @@ package io.etcdaws.membership.peersfile;
 
 import io.etcdaws.model.StoppedMemberData;
 import io.etcdaws.model.TrialStartResult;
+import io.etcdaws.model.read.ReadResult;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -16,9 +17,8 @@ import java.util.Optional;
 public record LastEtcdStartFile(String member, long logged, long stamp, Optional<TrialStartResult> trial) {
     private static final String ENDING = ".start";
 
-    /** Returns the record of the last start, or empty if its file is missing or cannot be read. */
-    public static Optional<LastEtcdStartFile> read(Path peersFile) {
-        return NoteFile.beside(peersFile, ENDING).read(LastEtcdStartFile::parse).ifKnown();
+    public static ReadResult<LastEtcdStartFile> read(Path peersFile) {
+        return NoteFile.beside(peersFile, ENDING).read(LastEtcdStartFile::parse);
     }
 
     private static LastEtcdStartFile parse(String text) {

@@ -2,6 +2,9 @@ package io.etcdaws.membership.peersfile;
 
 import io.etcdaws.membership.rules.settings.CheckedOption;
 import io.etcdaws.model.etcd.EtcdOptions;
+import io.etcdaws.model.read.ReadResult.Absent;
+import io.etcdaws.model.read.ReadResult.Known;
+import io.etcdaws.model.read.ReadResult.Unreadable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
@@ -21,12 +24,17 @@ public record LastEtcdVariablesFile(Path peersFile) {
     /** The rules only ask whether these are set, and their URLs may have a secret. */
     private static final String SECRET = "(?i)HTTPS?_PROXY|ETCD_DISCOVERY.*";
 
-    /** Returns no variables if the file is missing or cannot be read. */
     public Map<String, String> read() {
+        return switch (file().read(LastEtcdVariablesFile::parse)) {
+            case Known(var variables) -> variables;
+            // Only a plan relies on them, and each start writes them again.
+            case Absent(), Unreadable<?> _ -> Map.of();
+        };
+    }
+
+    private static Map<String, String> parse(String text) {
         Map<String, String> variables = new TreeMap<>();
-        file().read(String::lines)
-                .ifKnown()
-                .orElse(Stream.empty())
+        text.lines()
                 .map(line -> line.split("=", 2))
                 .filter(parts -> parts.length == 2)
                 .forEach(parts -> variables.put(parts[0], parts[1]));

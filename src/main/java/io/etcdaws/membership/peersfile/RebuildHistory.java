@@ -3,6 +3,9 @@ package io.etcdaws.membership.peersfile;
 import static io.etcdaws.model.StoppedEtcdExamination.REBUILDS_COUNT_FOR;
 
 import io.etcdaws.model.etcd.MemberId;
+import io.etcdaws.model.read.ReadResult.Absent;
+import io.etcdaws.model.read.ReadResult.Known;
+import io.etcdaws.model.read.ReadResult.Unreadable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -10,7 +13,6 @@ import java.time.format.DateTimeParseException;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 
 /**
  * The members of this node that were rebuilt: one line with {@code MEMBER TIME} for each. The file is beside the peers file, because the
@@ -36,11 +38,13 @@ public final class RebuildHistory {
     }
 
     private List<String> recentExcept(MemberId member, Instant now) {
-        return file.read(String::lines)
-                .ifKnown()
-                .orElse(Stream.empty())
-                .filter(line -> !line.startsWith(member + " ") && isRecent(line, now))
-                .toList();
+        return switch (file.read(String::lines)) {
+            case Known(var lines) ->
+                lines.filter(line -> !line.startsWith(member + " ") && isRecent(line, now))
+                        .toList();
+            // The count only ends a series of rebuilds. Each one keeps the data, and must write this note first.
+            case Absent(), Unreadable<?> _ -> List.of();
+        };
     }
 
     private static boolean isRecent(String line, Instant now) {

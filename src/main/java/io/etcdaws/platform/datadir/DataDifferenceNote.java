@@ -19,8 +19,8 @@ public record DataDifferenceNote(Path member) {
         return new DataDifferenceNote(database.resolve("../..").normalize());
     }
 
-    /** Its content is only for people, so no damage clears the data. */
-    public boolean exists() {
+    /** Its content is only for people, so no damage clears the data. Code that would trust the data must {@link #check} instead. */
+    boolean isKnownToExist() {
         return switch (check()) {
             case SafetyCheckResult.Failed<Path> _ -> true;
             case SafetyCheckResult.Passed<Path> _, SafetyCheckResult.CouldNotRun<Path> _ -> false;

@@ -116,7 +116,8 @@ public final class EtcdData implements RestoreTargetData {
 
     private Inspection found(Content content, Optional<Identity> identity) {
         return new Inspection(
-                withNote(new DataDirectory(content, identity)).differing(new DataDifferenceNote(member).exists()),
+                withNote(new DataDirectory(content, identity))
+                        .differing(new DataDifferenceNote(member).isKnownToExist()),
                 Optional.empty());
     }
 
@@ -220,9 +221,9 @@ public final class EtcdData implements RestoreTargetData {
     public void keepVerdict(OwnDataAgreement verdict) throws IOException {
         DataDifferenceNote note = new DataDifferenceNote(member);
         Identity own = WalIdReader.in(log).identity().orElse(null);
-        if (own != null && verdict.differs(own) && !note.exists()) {
+        if (own != null && verdict.differs(own) && !note.isKnownToExist()) {
             note.write(verdict.evidence());
-        } else if (own != null && verdict.about(own) == OwnDataAgreement.Verdict.AGREES && note.exists()) {
+        } else if (own != null && verdict.about(own) == OwnDataAgreement.Verdict.AGREES && note.isKnownToExist()) {
             note.delete();
         }
     }

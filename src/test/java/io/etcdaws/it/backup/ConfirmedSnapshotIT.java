@@ -43,7 +43,10 @@ class ConfirmedSnapshotIT extends RecordingTest {
                 .untilAsserted(() -> assertSays(
                         sick.run("snapshot", "list", "--output", "json").succeeded(), "confirmedBy"));
         Awaitility.await("the first comparison")
-                .until(() -> new ComparedVotersFile(sick.peersFile()).read().isPresent());
+                .until(() -> new ComparedVotersFile(sick.peersFile())
+                        .read()
+                        .ifKnown()
+                        .isPresent());
         awaitTag(group);
 
         WrongValue.plant(sick);

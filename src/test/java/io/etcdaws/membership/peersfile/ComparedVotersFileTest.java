@@ -29,12 +29,12 @@ class ComparedVotersFileTest {
 
     @Test
     void readsWhatItHasWritten() throws IOException {
-        assertEquals(Optional.empty(), file().read());
+        assertEquals(Optional.empty(), file().read().ifKnown());
 
         file().write(WITNESSES);
 
         assertEquals("c1 1 1,ffffffffffffffff\n", Files.readString(directory.resolve("etcd-peers.witnesses")));
-        assertEquals(Optional.of(WITNESSES), file().read());
+        assertEquals(Optional.of(WITNESSES), file().read().ifKnown());
     }
 
     @Test
@@ -45,7 +45,7 @@ class ComparedVotersFileTest {
         file().write(disputed);
 
         assertEquals("c1 1 1,ffffffffffffffff side=1\n", Files.readString(directory.resolve("etcd-peers.witnesses")));
-        assertEquals(Optional.of(disputed), file().read());
+        assertEquals(Optional.of(disputed), file().read().ifKnown());
     }
 
     @ParameterizedTest
@@ -55,6 +55,6 @@ class ComparedVotersFileTest {
     void takesMoreWordsAndNothingElse(String text, boolean readable) throws IOException {
         Files.writeString(directory.resolve("etcd-peers.witnesses"), text);
 
-        assertEquals(Optional.of(WITNESSES).filter(_ -> readable), file().read());
+        assertEquals(Optional.of(WITNESSES).filter(_ -> readable), file().read().ifKnown());
     }
 }

@@ -2,9 +2,11 @@ package io.etcdaws.membership.peersfile;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.etcdaws.model.etcd.MemberId;
+import io.etcdaws.model.read.ReadResult;
 import io.etcdaws.platform.files.SymlinkGuard;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -75,8 +77,8 @@ class PlantedLinksTest {
             Files.createSymbolicLink(state.resolve("peers." + ending), precious);
         }
 
-        assertEquals(Optional.empty(), LastEtcdStartFile.read(peers));
-        assertEquals(Optional.empty(), new ComparedVotersFile(peers).read());
+        assertInstanceOf(ReadResult.Unreadable.class, LastEtcdStartFile.read(peers));
+        assertInstanceOf(ReadResult.Unreadable.class, new ComparedVotersFile(peers).read());
         lock(peers);
         new LastEtcdStartFile("a", 1, 1, Optional.empty()).write(peers);
         new RebuildHistory(peers).add(MemberId.parseHex("a"), Instant.now());

@@ -93,12 +93,12 @@ class ReleasedPeersFilesTest {
         Path peers = release.files().resolve("stored/peers");
         TrialStartResult failed = new TrialStartResult(TrialStartResult.Outcome.FAILS, "3.6.17", "wal: crc mismatch");
         LastEtcdStartFile last =
-                LastEtcdStartFile.read(peers.resolve("etcd-peers")).orElseThrow();
+                LastEtcdStartFile.read(peers.resolve("etcd-peers")).ifKnown().orElseThrow();
 
         assertEquals(new LastEtcdStartFile(member, logged, stamp, last.trial()), last);
         assertEquals(
                 Optional.of(new LastEtcdStartFile(member, 12, 34, Optional.of(failed))),
-                LastEtcdStartFile.read(peers.resolve("after-trial")));
+                LastEtcdStartFile.read(peers.resolve("after-trial")).ifKnown());
     }
 
     @ParameterizedTest
@@ -110,7 +110,7 @@ class ReleasedPeersFilesTest {
 
         assertEquals(
                 Optional.of(new LastComparedVoters(identity, Set.of(member, MemberId.parseHex(other)))),
-                new ComparedVotersFile(peersFile).read());
+                new ComparedVotersFile(peersFile).read().ifKnown());
         assertEquals(1, new RebuildHistory(peersFile).countBefore(member, Instant.parse("2026-12-27T16:00:00Z")));
     }
 

@@ -19,6 +19,7 @@ import io.etcdaws.model.Observation;
 import io.etcdaws.model.OwnDataAgreement;
 import io.etcdaws.model.check.Finding;
 import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.read.ReadResult;
 import io.etcdaws.platform.config.Defaults;
 import io.etcdaws.platform.config.ReconcileSettings;
 import io.etcdaws.platform.config.Settings;
@@ -197,8 +198,8 @@ public final class JobPorts
     }
 
     @Override
-    public Optional<LastComparedVoters> read() {
-        return program.machine.lastComparedVoters;
+    public ReadResult<LastComparedVoters> read() {
+        return ReadResult.of(program.machine.lastComparedVoters);
     }
 
     @Override
