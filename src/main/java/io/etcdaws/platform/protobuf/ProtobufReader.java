@@ -10,7 +10,9 @@ import org.apache.pekko.util.ByteString;
 /** Reads one message of protocol buffers from a stream, field by field. Only the field that is asked for is in memory. */
 public final class ProtobufReader {
     private static final int NUMBER = 0;
+    private static final int EIGHT_BYTES = 1;
     private static final int BYTES = 2;
+    private static final int FOUR_BYTES = 5;
 
     private final InputStream in;
     private long left;
@@ -89,10 +91,17 @@ public final class ProtobufReader {
         }
         long key = varint();
         field = (int) (key >>> 3);
-        value = varint();
-        unread = (key & 7) == BYTES ? value : 0;
+        int type = (int) key & 7;
+        value = switch (type) {
+            case NUMBER, BYTES -> varint();
+            // No field that is read has a fixed width, so these only need to be skipped.
+            case EIGHT_BYTES -> Long.BYTES;
+            case FOUR_BYTES -> Integer.BYTES;
+            default -> throw new IOException("it is no message of etcd");
+        };
+        unread = type == NUMBER ? 0 : value;
         left -= unread;
-        if (((key & 7) != NUMBER && (key & 7) != BYTES) || unread < 0 || left < 0) {
+        if (unread < 0 || left < 0) {
             throw new IOException("it is no message of etcd");
         }
         return true;

@@ -9,6 +9,10 @@ import io.etcdaws.model.PeerState.Serving;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.platform.etcd.EtcdException;
+import io.etcdaws.platform.protobuf.ProtobufReader;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -61,6 +65,12 @@ class UnneededValuesTest extends HttpEtcdClientFixture {
         MemberMetrics metrics = await(client.metrics(endpoint));
 
         assertEquals(List.of(true, Optional.empty()), List.of(metrics.hasLeader(), metrics.at()));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "49ffffffffffffffff", "4dffffffff", "4a02ffff", "48ff01"})
+    void aNewFieldOfAnyTypeIsSkippedInAStream(String field) throws IOException {
+        assertEquals(7, ProtobufReader.numberIn(ByteBuffer.wrap(HexFormat.of().parseHex(field + "1007")), 2));
     }
 
     @Test
