@@ -137,7 +137,7 @@ function drawBackup({ snapshotAt, recording }, now) {
   if (!recording) return;
   const all = stretches(recording, now);
   const known = recording.behindSeconds > 0 ? `The backup is ${duration(1000 * recording.behindSeconds)} behind.` : "No change is waiting to be saved.";
-  const behind = recording.stale ? "It is unknown whether later changes exist, because etcd has not reported its revision lately." : known;
+  const behind = recording.stale ? "It is unknown whether later changes exist, because the cluster has not reported its revision lately." : known;
   const nothing = recording.spans ? "Nothing yet: there is no snapshot." : "The store has not been read yet.";
   setText($("behind"), all.length > 0 ? behind : snapshotAt ? `The snapshot from ${moment(new Date(snapshotAt), new Date(now))}.` : nothing);
   set($("bar"), { hidden: all.length === 0 });

@@ -7,6 +7,7 @@ import io.etcdaws.backup.rules.RestorableRanges;
 import io.etcdaws.backup.rules.SnapshotPosition;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.membership.ClusterAccess;
+import io.etcdaws.membership.rules.advice.NodeFaultAdvice;
 import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState.Serving;
@@ -87,15 +88,16 @@ public record RecordingHealthReader(
                 .comparedWith(ofMember, Threads.wallClock()));
     }
 
-    /** Asks the member with the longest log, because this node's member may be isolated. */
+    /** Asks the member with the longest log, because this node's member may be behind. An isolated node cannot know the revision. */
     private OptionalLong revisionOfMember(ClusterId cluster) throws CredentialsException {
-        Optional<HostAddress> address = seen.flatMap(it -> it.peers().entrySet().stream()
-                .filter(peer -> peer.getValue() instanceof Serving serving
-                        && serving.cluster().equals(cluster))
-                .max(Comparator.comparingLong(peer -> peer.getValue() instanceof Serving serving
-                        ? serving.position().index()
-                        : 0))
-                .map(Map.Entry::getKey));
+        Optional<HostAddress> address = seen.filter(it -> !NodeFaultAdvice.mayBeIsolated(it))
+                .flatMap(it -> it.peers().entrySet().stream()
+                        .filter(peer -> peer.getValue() instanceof Serving serving
+                                && serving.cluster().equals(cluster))
+                        .max(Comparator.comparingLong(peer -> peer.getValue() instanceof Serving serving
+                                ? serving.position().index()
+                                : 0))
+                        .map(Map.Entry::getKey));
         if (address.isEmpty()) {
             return OptionalLong.empty();
         }

@@ -7,6 +7,7 @@ import io.etcdaws.backup.rules.RecorderElection;
 import io.etcdaws.backup.rules.RecorderState;
 import io.etcdaws.backup.rules.jobs.BackupFacts;
 import io.etcdaws.backup.snapshot.Snapshot;
+import io.etcdaws.membership.rules.advice.NodeFaultAdvice;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.ObservedCluster;
 import io.etcdaws.model.check.Finding;
@@ -175,6 +176,9 @@ public final class RecordChangesJob implements BackupJob<RecordChangesJob.State>
     private boolean proceed(
             ChangeRecorder current, ChangeSource member, long revision, RecorderElection turn, Observation seen)
             throws IOException {
+        if (!NodeFaultAdvice.mayBeIsolated(seen)) {
+            current.sawPresentRevision();
+        }
         current.proceed(
                 member,
                 revision,

@@ -197,10 +197,14 @@ public final class ChangeRecorder {
         return position;
     }
 
+    /** Notes that the member has just told its revision, and that no other member can be far ahead. */
+    public void sawPresentRevision() {
+        revisionToldAt = parts.clock().now();
+    }
+
     public void proceed(ChangeSource member, long ofMember, RecorderElection turn, HistoryKeeper keeper)
             throws IOException {
         revisionFirstSeenTimes.saw(ofMember);
-        revisionToldAt = parts.clock().now();
         if (recording.isPresent()) {
             supervise(recording.get(), member, ofMember, turn, keeper);
         }

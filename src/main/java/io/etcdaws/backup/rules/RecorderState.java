@@ -11,7 +11,7 @@ import java.util.Optional;
  * @param recordsHere whether this node records. Otherwise the rest is as of its last look into the store
  * @param newest the last file in the store, if there is one
  * @param behind how long this node's member has had a change that the store lacks
- * @param revisionAge how long ago the member last told its revision. {@code behind} counts no later change
+ * @param revisionAge how long ago the member last told its revision without being isolated. {@code behind} counts no later change
  * @param failure why this node cannot record, or cannot look into the store
  * @param lost the revisions that the store was last found to have lost, as a gap. A snapshot may have ended it since
  */

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The recording of the changes, as {@code /status} and the page show it.
  *
- * @param stale whether the member has not told its revision lately, so that {@code behindSeconds} is unknown
+ * @param stale whether the member has not told its revision lately, or may be isolated, so that {@code behindSeconds} is unknown
  * @param failure why this node cannot record
  * @param late whether it is behind or failing for so long that it needs attention
  * @param spans in which any moment can be restored, the oldest first, with a gap between any two. Missing until the store has been read

@@ -449,6 +449,19 @@ class RecordChangesJobTest {
     }
 
     @Test
+    void anIsolatedMemberDoesNotTellTheRevisionOfItsCluster() {
+        Program program = cluster.start("a");
+        cluster.idle(20);
+
+        program.seen = Scene.of("a")
+                .nodes("a voter no-quorum", "b voter hangs", "c voter hangs")
+                .observation();
+        cluster.idle(20);
+
+        assertTrue(program.state.revisionAge().compareTo(RecordingHealth.UNTIL_STALE) > 0);
+    }
+
+    @Test
     void beginsAStalledWatchAgainButNotAnIdleOne() throws IOException {
         cluster.start("a");
         cluster.busy(10);
