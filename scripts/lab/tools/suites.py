@@ -125,6 +125,7 @@ ALL = [
     java("founders", "membership"),
     java("etcd-options", "membership", needs_root=True),
     java("faults", "membership", needs_root=True),
+    java("failures", "membership", needs_root=True),
     java("restore", "backup"),
     java("restore-bad-day", "backup"),
     java("restore-advice", "backup"),

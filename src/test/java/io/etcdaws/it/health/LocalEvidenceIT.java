@@ -31,7 +31,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Real etcd has a fault, and {@code status} on its node begins with the cause. Requires root. */
-@Tag("faults")
+@Tag("failures")
 class LocalEvidenceIT extends WholeProgramTest {
     private static final int MEGABYTE = 1_000_000;
 

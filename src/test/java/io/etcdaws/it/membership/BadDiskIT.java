@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Real etcd on a disk that is nearly full, or slow. Requires root and strace. */
-@Tag("faults")
+@Tag("failures")
 class BadDiskIT extends WholeProgramTest {
     private static final long MEGABYTE = 1_000_000;
 

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A failed run exits with the documented code and changes nothing. */
-@Tag("faults")
+@Tag("failures")
 class FailureIT extends WholeProgramTest {
     @Test
     void aPartOfTheGroupDoesNotFormAClusterOfItsOwn() {

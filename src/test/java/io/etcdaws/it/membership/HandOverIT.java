@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Nodes that are terminated while the cluster needs their data. */
-@Tag("faults")
+@Tag("failures")
 class HandOverIT extends WholeProgramTest {
 
     /** The cluster was set up by hand, before etcd-aws was installed. */
