@@ -99,7 +99,7 @@ class UpgradeReportsTest(unittest.TestCase):
                 self.assertEqual(["OK"], states, f"{name} after {package}: {self.sent[first:]}")
 
     def test_noRunIsSentTwiceOrLeftOutAndNoAlarmFires(self) -> None:
-        options = ["--group", "etcd", "--metrics", "--audit-log", "/log", "--set", f"AWS_ENDPOINT_URL={AWS_URL}"]
+        options = ["--group", "etcd", "--no-tls", "--metrics", "--audit-log", "/log", "--set", f"AWS_ENDPOINT_URL={AWS_URL}"]
         options += ["--set", "ETCD_AWS_SNAPSHOT_LOCATION=file:///var/lib/etcd-aws/backup"]
         self.shell("dpkg -i /root/old.deb")
         self.node.run("etcd-aws", "setup", *options, "--set", "ETCD_AWS_BOOTSTRAP_STABLE_MARGIN=1s", *etcd_release(ETCD_OF_NEW_STACKS).setup_options())
