@@ -14,7 +14,7 @@ from support import DirectoryTest, run, wait_until
 from test_templates import Template
 from tools import releases
 
-pytestmark = [pytest.mark.suite(name="machines-upgrade"), pytest.mark.machines]
+pytestmark = [pytest.mark.suite(name="machines-java"), pytest.mark.machines]
 
 # The links of Debian's Java lead into /etc.
 PACK_JAVA = "cd /usr/lib/jvm/java-17-openjdk-*/ && tar -ch --ignore-failed-read ."

@@ -12,7 +12,7 @@ from runbooks import block
 from support import ETCD_OF_NEW_STACKS, ROOT, run, sha256, wait_until
 from tools import releases
 
-pytestmark = [pytest.mark.suite(name="machines-upgrade"), pytest.mark.machines]
+pytestmark = [pytest.mark.suite(name="machines-java"), pytest.mark.machines]
 
 JAR = "/opt/etcd-aws/etcd-aws.jar"
 INSTALL = "apt-get -y --reinstall install /root/new.deb"

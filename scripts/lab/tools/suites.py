@@ -154,6 +154,7 @@ ALL = [
     machines("machines-service", "node"),
     machines("machines-faults", "node membership"),
     machines("machines-upgrade", "node"),
+    machines("machines-java", "node"),
     machines("machines-takeover", "node membership"),
     machines("machines-neighbor", "node membership"),
     machines("machines-authority", "node"),
