@@ -142,7 +142,7 @@ ALL = [
     java("kubernetes-evidence", "backup", Tools.DEPLOY),
     java("leases", "backup", Tools.DEPLOY),
     with_own_mounts(java("large-leases", "backup", needs_root=True)),
-    java("other-tools", "backup"),
+    java("other-backups", "backup"),
     java("upgrades", "maintenance membership"),
     java("status", "health node"),
     java("alerts", "health"),

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 
 /** Whatever another tool leaves on a disk as its backup, a restore either takes it, or says what to name instead. */
-@Tag("other-tools")
+@Tag("other-backups")
 class OtherToolsIT extends RecordingTest {
     /**
      * Each row has the tool, the commands that leave what it leaves, what the operator names, and what the last restore prints. The test follows the
