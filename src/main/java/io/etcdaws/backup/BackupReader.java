@@ -2,6 +2,8 @@ package io.etcdaws.backup;
 
 import io.etcdaws.backup.changes.ChangeFileListener;
 import io.etcdaws.backup.changes.FetchedChanges;
+import io.etcdaws.backup.changes.RecordedHashFinder;
+import io.etcdaws.backup.changes.RecordedKeyHash;
 import io.etcdaws.backup.changes.RevisionAtTimeFinder;
 import io.etcdaws.backup.restore.rules.PointInTime;
 import io.etcdaws.backup.restore.rules.SnapshotAtTimeRules;
@@ -170,6 +172,21 @@ public final class BackupReader {
                 .reduce(data.revision(), Math::max);
         Optional<ChangeFileName> last = changes.lastAfter(start, _ -> true);
         return last.isPresent() || start == data.revision() ? last : changes.lastAfter(data.revision(), _ -> true);
+    }
+
+    /** Finds the last recorded hash that this data must have. The search begins two snapshots before it, because the newest one may have no changes after it. */
+    public Optional<RecordedKeyHash> lastHashOf(DataStateVersion data) throws IOException {
+        if (data.cluster().isEmpty()) {
+            return Optional.empty();
+        }
+        long after = trusted(data.cluster().get()).stream()
+                .map(Snapshot::revision)
+                .filter(revision -> revision < data.revision())
+                .distinct()
+                .skip(1)
+                .findFirst()
+                .orElse(0L);
+        return RecordedHashFinder.lastBetween(changesOf(data.cluster().get()), after, data.revision());
     }
 
     // What it lacks.

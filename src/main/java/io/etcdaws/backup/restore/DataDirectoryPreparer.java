@@ -93,7 +93,7 @@ record DataDirectoryPreparer(
 
     /** Fetches and checks the data, and replays its changes. Fails if the data is later than the moment. */
     Database database(RestoreSource source, PointInTime until) throws IOException, CommandFailedException {
-        for (String ofEarlierData : List.of("snapshot", "replay")) {
+        for (String ofEarlierData : List.of("snapshot", "replay", NodeDataChecker.DIRECTORY)) {
             ScratchDirectory.deleteTree(workspace.file(ofEarlierData));
         }
         Optional<SnapshotFile> kept = workspace.takeKept(source);

@@ -352,12 +352,11 @@ final class RestoreSourceLoader {
             RestoreSource source = choose();
             InventoryEntry.Flaw.Kind ofDamage = InventoryEntry.Flaw.Kind.DAMAGED;
             try {
-                DataDirectoryPreparer.Database database = preparer.database(source, intent.until());
+                DataDirectoryPreparer.Database database = checked(preparer.database(source, intent.until()), preparer);
                 ofDamage = InventoryEntry.Flaw.Kind.FAILED;
                 if (database.proof() == ReplayHashCheck.OTHER_KEYS) {
                     dataFailure = Optional.of(ExitCode.PEERS_FILE);
-                    add(List.of(
-                            InventoryEntry.Distrust.otherKeys(source.candidate().name())));
+                    add(List.of(distrust(source.candidate())));
                     chosen();
                 }
                 return use.of(source, database);
@@ -373,6 +372,32 @@ final class RestoreSourceLoader {
                                         name, InventoryEntry.Flaw.Kind.FAILED, FileErrors.problem(e))));
             }
         }
+    }
+
+    private DataDirectoryPreparer.Database checked(
+            DataDirectoryPreparer.Database database, DataDirectoryPreparer preparer) throws IOException {
+        // The members of a cluster that serves compare their data with one another.
+        boolean serves =
+                inventory.group().filter(seen -> seen.clusters().serves()).isPresent();
+        return database.data().isOnNode() && !serves && backup().isPresent()
+                ? new NodeDataChecker(preparer, backup().get().backup()).check(database)
+                : database;
+    }
+
+    /** A node and the backup are one witness against another, so the operator chooses. */
+    private InventoryEntry.Distrust distrust(RestoreCandidate data) throws IOException {
+        if (!data.isOnNode()) {
+            return InventoryEntry.Distrust.otherKeys(data.name());
+        }
+        RestoreSelection stored = backup().orElseThrow()
+                .endOf(data.version().cluster().orElseThrow(), intent.consent(), inventory.group());
+        Fix instead = stored.best()
+                .map(it -> Fix.of(
+                        "unless the member that recorded had wrong values, "
+                                + intent.consent().request().verb() + " " + it,
+                        stored.requestFor(it).commandLine()))
+                .orElse(Fix.NONE);
+        return InventoryEntry.Distrust.otherKeysOnNode(data, instead);
     }
 
     /** A snapshot that is later than the moment is advised by its name, because the recorded changes may not reach its revision. */

@@ -15,6 +15,7 @@ import io.etcdaws.platform.os.ScratchDirectory;
 import io.etcdaws.platform.protobuf.ProtobufWriter;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -118,21 +119,36 @@ public record ChangeReplayer(EtcdSnapshotTool tool, Applier etcd) {
      */
     public Path onto(Path copy, WalTail tail, Path directory) throws IOException {
         moveInto(directory, copy);
+        apply(directory, tail.requests(), Optional.empty());
+        return directory.resolve(DatabaseFile.IN_DATA_DIRECTORY);
+    }
+
+    /** Compares the keys of a member with a recorded hash. Its database must have been {@linkplain #moveInto moved into} the directory. */
+    public ReplayHashCheck check(Path directory, RecordedKeyHash recorded) throws IOException {
+        Optional<KeysHash> own =
+                apply(directory, List.of(), Optional.of(recorded)).hash();
+        return own.isEmpty()
+                ? ReplayHashCheck.NONE
+                : compare(own.get(), recorded, directory.resolve(DatabaseFile.IN_DATA_DIRECTORY));
+    }
+
+    private Applied apply(Path directory, List<WalTail.Request> requests, Optional<RecordedKeyHash> hash)
+            throws IOException {
         long lastEntry;
         try (WalAppender log = new WalAppender(directory)) {
-            for (WalTail.Request request : tail.requests()) {
+            for (WalTail.Request request : requests) {
                 log.append(new ProtobufWriter(), request.length(), request::copyTo);
             }
             log.commit();
             lastEntry = log.index();
         }
-        etcd.apply(directory, lastEntry, Applier.ANY_REVISION, Optional.empty());
+        Applied applied = etcd.apply(directory, lastEntry, Applier.ANY_REVISION, hash);
         ScratchDirectory.deleteTree(directory.resolve("member/wal"));
-        return directory.resolve(DatabaseFile.IN_DATA_DIRECTORY);
+        return applied;
     }
 
     /** Makes the data directory of an etcd that never leads. Afterwards, the snapshot's file is gone. */
-    void moveInto(Path directory, Path snapshot) throws IOException {
+    public void moveInto(Path directory, Path snapshot) throws IOException {
         DatabaseMover.move(snapshot, directory, file -> tool.restoreWithoutQuorum(file, directory));
     }
 

@@ -326,11 +326,12 @@ final class DataLossRules {
                     "the newest data may be suspect, because etcd-aws finds no description of snapshot "
                             + data.baseName()));
         }
-        // The snapshot alone is no better: if it is right, the hash is wrong, and otherwise both are.
+        // After a replay, the snapshot alone is no better: if it is right, the hash is wrong, and otherwise both are.
         inventory
-                .whyDistrusted(data.name(), InventoryEntry.Distrust.Cause.OTHER_KEYS)
-                .ifPresent(why -> doubts.add(DataLoss.distrusted(
-                        Need.ACCEPTED_LOSS, why + ". The snapshot, or the member that recorded, had wrong data")));
+                .all(InventoryEntry.Distrust.class)
+                .filter(it -> it.cause() == InventoryEntry.Distrust.Cause.OTHER_KEYS
+                        && it.name().equals(data.name()))
+                .forEach(it -> doubts.add(DataLoss.distrusted(Need.ACCEPTED_LOSS, it.why(), it.remedy())));
         return doubts.stream();
     }
 

@@ -3,6 +3,7 @@ package io.etcdaws.backup.restore.rules;
 import io.etcdaws.backup.rules.ChangeFileName;
 import io.etcdaws.backup.rules.DataStateVersion;
 import io.etcdaws.model.ClusterTag;
+import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.check.SafetyCheckResult;
 import io.etcdaws.model.etcd.ClusterId;
@@ -75,8 +76,8 @@ public sealed interface InventoryEntry
         }
     }
 
-    /** The data of this name may have wrong values. {@code why} is a clause that can follow "because". */
-    record Distrust(String name, Cause cause, String why) implements InventoryEntry {
+    /** The data of this name may have wrong values. {@code why} is a clause that can follow "because". The remedy names other data. */
+    record Distrust(String name, Cause cause, String why, Fix remedy) implements InventoryEntry {
         public enum Cause {
             /** A node has the data, and it differed from that of a majority. It is only used if it is named. */
             MEMBER_DIFFERS,
@@ -84,8 +85,12 @@ public sealed interface InventoryEntry
             REFUTED_BY_DRILL,
             /** A drill has found something else against the snapshot. */
             FAILED_DRILL,
-            /** The keys after the replay do not match the recorded hash. */
+            /** The keys after a replay, or those of a node, do not match the recorded hash. */
             OTHER_KEYS
+        }
+
+        private Distrust(String name, Cause cause, String why) {
+            this(name, cause, why, Fix.NONE);
         }
 
         public static Distrust memberDiffers(String name) {
@@ -93,7 +98,18 @@ public sealed interface InventoryEntry
         }
 
         public static Distrust otherKeys(String name) {
-            return new Distrust(name, Cause.OTHER_KEYS, "after the replay, the keys differ from the recorded hash");
+            return new Distrust(
+                    name,
+                    Cause.OTHER_KEYS,
+                    "after the replay, the keys differ from the recorded hash. The snapshot, or the member that recorded, had wrong data");
+        }
+
+        public static Distrust otherKeysOnNode(RestoreCandidate data, Fix remedy) {
+            return new Distrust(
+                    data.name(),
+                    Cause.OTHER_KEYS,
+                    data + " may have wrong values: its keys differ from the recorded hash",
+                    remedy);
         }
 
         public static Distrust ofDrill(String name, String why, boolean refutes) {

@@ -205,7 +205,7 @@ public final class RestoreInventory {
         return data.isOnNode() ? whyDistrusted(data.name(), Cause.MEMBER_DIFFERS) : Optional.empty();
     }
 
-    Optional<String> whyDistrusted(String name, Cause cause) {
+    private Optional<String> whyDistrusted(String name, Cause cause) {
         return all(InventoryEntry.Distrust.class)
                 .filter(it -> it.cause() == cause && it.name().equals(name))
                 .map(InventoryEntry.Distrust::why)
