@@ -4,6 +4,7 @@ import io.etcdaws.backup.restore.rules.InventoryEntry.Beside;
 import io.etcdaws.platform.datadir.WalTail;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -17,21 +18,24 @@ final class GivenFileReader {
                 RestoreSource.file(name, Files.getLastModifiedTime(file).toInstant(), () -> Files.newInputStream(file));
         Optional<Path> log = logBeside(file);
         if (log.isPresent()) {
-            return withLog(data, file, log.get());
+            return file.toRealPath().endsWith("db") || file.endsWith("db")
+                    ? withLog(data, file, log.get())
+                    : data.with(
+                            new Beside(Beside.Kind.LOG_OF_PACKED_FILE, log.get().toString()));
         }
         return GardenerDeltas.lastRevisionAfter(file)
                 .map(revision -> data.with(new Beside(Beside.Kind.GARDENER_DELTAS, revision.toString())))
                 .orElse(data);
     }
 
-    /** Returns the log of a copied data directory. */
+    /** Returns the log of a copied data directory, whose files may have been packed one by one. */
     private static Optional<Path> logBeside(Path database) throws IOException {
         // A pipe has no real path.
         Path real = Files.isRegularFile(database) ? database.toRealPath() : database;
         return Stream.of(database, real)
-                .filter(it -> it.endsWith("snap/db"))
+                .filter(it -> it.toString().matches(".*/snap/db(\\.\\w+)?"))
                 .map(it -> it.resolveSibling("../wal").normalize())
-                .filter(log -> !Files.notExists(log))
+                .filter(log -> !Files.notExists(log, LinkOption.NOFOLLOW_LINKS))
                 .findFirst();
     }
 

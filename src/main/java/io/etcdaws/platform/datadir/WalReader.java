@@ -52,8 +52,8 @@ final class WalReader {
         this.listener = listener;
     }
 
-    /** Stops at the first record that is incomplete or damaged, and then returns false. */
-    boolean readFile(Path file) throws IOException {
+    /** Stops at the first record that is incomplete or damaged. Returns where the valid records end. */
+    long readFile(Path file) throws IOException {
         crc = 0;
         long size = Files.size(file);
         long left = size;
@@ -63,12 +63,12 @@ final class WalReader {
                 long offset = size - left + Long.BYTES;
                 left -= Long.BYTES + WalIdReader.length(frame) + WalIdReader.padding(frame);
                 if (frame == 0 || left < 0 || !readRecord(in, offset, WalIdReader.length(frame))) {
-                    return frame == 0;
+                    return offset - Long.BYTES;
                 }
                 in.skipNBytes(WalIdReader.padding(frame));
             }
         }
-        return left == 0 && size > 0;
+        return size - left;
     }
 
     /** Returns whether the record is valid. */

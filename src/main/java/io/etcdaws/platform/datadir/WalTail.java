@@ -9,12 +9,15 @@ import io.etcdaws.platform.protobuf.ProtobufReader;
 import java.io.BufferedInputStream;
 import java.io.EOFException;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
@@ -29,7 +32,7 @@ import java.util.TreeMap;
  * Holds the requests in a member's write-ahead log that its database lacks. etcd acknowledges a write once it is in the log, and saves the database
  * only ten times a second. The log learns even later which entries are committed, so the tail has all of them.
  *
- * @param breaksOff whether the log has a hole, or a record that is incomplete or damaged, so that later requests may be missing
+ * @param breaksOff whether the log is missing, cut off or damaged, so that later requests may be missing
  */
 public record WalTail(List<Request> requests, boolean breaksOff) {
     /** Requests from this field on are about the cluster's members and version. A scratch etcd has other members, and would exit. */
@@ -80,9 +83,12 @@ public record WalTail(List<Request> requests, boolean breaksOff) {
             return new WalTail(List.of(), false);
         }
         NavigableMap<Long, Request> entries = new TreeMap<>();
-        boolean breaksOff = false;
-        for (Path file : filesAfter(applied, log)) {
-            breaksOff |= !readEntries(file, applied, entries);
+        List<Path> files = filesAfter(applied, log);
+        boolean breaksOff = files.isEmpty();
+        for (Path file : files) {
+            long end = readEntries(file, applied, entries);
+            // etcd reserves room in its newest file, and gives it back when it begins the next one.
+            breaksOff |= !hasOnlyZerosFrom(end, file) || (file.equals(files.getLast()) && end == Files.size(file));
         }
         List<Request> requests = new ArrayList<>();
         for (long index = applied + 1; entries.containsKey(index); index++) {
@@ -122,9 +128,22 @@ public record WalTail(List<Request> requests, boolean breaksOff) {
         return oldestFirst;
     }
 
-    /** Returns whether the file could be read to its end. */
-    private static boolean readEntries(Path file, long applied, NavigableMap<Long, Request> entries)
-            throws IOException {
+    private static boolean hasOnlyZerosFrom(long offset, Path file) throws IOException {
+        byte[] zeros = new byte[64 * SizeLimitedReader.KIB];
+        byte[] part = new byte[zeros.length];
+        try (InputStream in = Files.newInputStream(file)) {
+            in.skipNBytes(offset);
+            for (int length = in.read(part); length > 0; length = in.read(part)) {
+                if (!Arrays.equals(part, 0, length, zeros, 0, length)) {
+                    return false;
+                }
+            }
+            return true;
+        }
+    }
+
+    /** Returns where the valid records of the file end. */
+    private static long readEntries(Path file, long applied, NavigableMap<Long, Request> entries) throws IOException {
         return new WalReader(new WalReader.Listener() {
                     @Override
                     public void entry(long index, byte[] request) {

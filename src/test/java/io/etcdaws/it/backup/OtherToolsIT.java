@@ -35,8 +35,12 @@ class OtherToolsIT extends RecordingTest {
             cp of the database  | cp $S/data/member/snap/db .                                           | db             | (revision 3,
             cp of the directory | cp -r $S/data .                                                       | data           | (revision 4,
             a link into it      | cp -r $S/data .; ln -s data/member/snap/db link.db                    | link.db        | (revision 4,
-            its log, cut off    | cp -r $S/data .; truncate -s 100 data/member/wal/*.wal                | data           | is cut off or damaged
-            the same, in its last write | cp -r $S/data .; truncate -s $(grep -abo 'only in' data/member/wal/*.wal -m 1 >at; cut -d: -f1 at) data/member/wal/*.wal | data | is cut off or damaged
+            its log, cut off    | cp -r $S/data .; truncate -s 100 data/member/wal/*.wal                | data           | is cut off, damaged
+            the same, in its last write | cp -r $S/data .; truncate -s $(grep -abo 'only in' data/member/wal/*.wal -m 1 >at; cut -d: -f1 at) data/member/wal/*.wal | data | is cut off, damaged
+            its log, zeros in it | cp -r $S/data .; dd if=/dev/zero of=$(ls data/member/wal/*.wal) bs=8 count=1 conv=notrunc status=none | data | is cut off, damaged
+            its log, packed     | cp -r $S/data .; gzip -1 data/member/wal/*.wal                        | data           | is cut off, damaged or packed
+            its log, a dead link | cp -r $S/data .; rm -r data/member/wal; ln -s /none data/member/wal  | data           | is cut off, damaged
+            its database, packed | cp -r $S/data .; gzip data/member/snap/db                            | data           | only applies to a plain file db
             another member's log | mkdir member; cp -r $S/data/member/snap $S/foreign/wal member        | .              | (revision 3,
             the same, its warning | mkdir member; cp -r $S/data/member/snap $S/foreign/wal member       | .              | belongs to no member
             tar of it           | tar -C $S -czf etcd.tgz data                                          | etcd.tgz       | (revision 4,
@@ -125,7 +129,7 @@ class OtherToolsIT extends RecordingTest {
 
         assertSays(last.toString(), expected);
         assertEquals(
-                commands.contains("truncate") || commands.contains("foreign"),
+                commands.contains("/wal") || commands.contains("gzip data"),
                 last.toString().contains("last writes may be missing"),
                 last::toString);
         assertEquals(

@@ -220,9 +220,14 @@ final class DataLossRules {
 
     private static DataLoss beside(InventoryEntry.Beside found) {
         String log = "the member's last writes may be missing, because the log in " + found.detail();
-        Fix copyAgain = Fix.of("to keep them, copy its whole data directory again");
+        Fix copyAgain = Fix.of("to keep them, copy its whole data directory again, with no file packed");
         return switch (found.kind()) {
-            case BROKEN_LOG -> DataLoss.unread(Need.CONFIRMATION, log + " is cut off or damaged", copyAgain);
+            case BROKEN_LOG -> DataLoss.unread(Need.CONFIRMATION, log + " is cut off, damaged or packed", copyAgain);
+            case LOG_OF_PACKED_FILE ->
+                DataLoss.unread(
+                        Need.CONFIRMATION,
+                        log + " only applies to a plain file db",
+                        Fix.of("to keep them, unpack the files of the data directory, and name its member/snap/db"));
             case FOREIGN_LOG ->
                 DataLoss.unread(Need.CONFIRMATION, log + " belongs to no member of this database's cluster", copyAgain);
             case GARDENER_DELTAS ->

@@ -155,10 +155,12 @@ public sealed interface InventoryEntry
     /** Something lies beside the file that the operator has named, and shows that a restore of that file may lack later writes. */
     record Beside(Kind kind, String detail) implements InventoryEntry {
         public enum Kind {
-            /** The log in this directory is cut off or damaged. Its requests up to that place are applied. */
+            /** The log in this directory is cut off, damaged or packed. Its requests up to that place are applied. */
             BROKEN_LOG,
             /** The log in this directory is not applied, because it is from another cluster. */
             FOREIGN_LOG,
+            /** The log in this directory is not applied, because the database has another name, such as {@code db.gz}. */
+            LOG_OF_PACKED_FILE,
             /** Gardener's delta snapshots lead to this revision. */
             GARDENER_DELTAS
         }
