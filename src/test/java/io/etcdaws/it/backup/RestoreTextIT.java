@@ -56,6 +56,7 @@ class RestoreTextIT extends RestoringTest {
                 .replaceAll("(?m)^[A-Z].*: .*\\d s\n", "")
                 .replaceAll("(?m)^Waiting for these nodes to set their data aside: .*\n", "")
                 .replaceAll("(?m)^etcd has compacted revision \\d+; reading snapshot .*\n", "")
+                .replaceAll("(?m)^The recorded hash proves .*\n", "")
                 .replaceAll("(?m)^etcd does not serve yet.*\n.*\n", "")
                 .replaceAll("(?m)^\\d\\d:\\d\\d:\\d\\d\\.\\d+ ", "")
                 .replaceAll("\\d{4}-?\\d\\d-?\\d\\dT[\\d:.]+Z", "TIME")

@@ -28,7 +28,8 @@ class UncomparedSurvivorIT extends RecordingTest {
         beforeTheLoss.accept(node);
         group.nodes().stream().filter(it -> it != node).forEach(LabNode::terminate);
         group.cloud().setDesired(1);
-        node.machine().supervise();
+        node.killEtcd();
+        node.machine().etcd().enable();
         return node;
     }
 
