@@ -20,6 +20,7 @@ class UncomparedSurvivorIT extends RecordingTest {
     private LabNode survivor(Etcd version, Consumer<LabNode> beforeTheLoss) {
         LabGroup group = groupOf(3, version).serving();
         LabNode node = backedUp(group.node(0));
+        group.cloud().tag("etcd-aws:cluster-id", LabGroup.clusterId(node));
         WrongValue.writeRight(node);
         Recorded recorded = recorded(group);
         writeUntilHashed(store(group), recorded.files(), () -> recorded.etcd().write("k", "saved"));
