@@ -21,10 +21,10 @@ final class GivenFileReader {
             return file.toRealPath().endsWith("db") || file.endsWith("db")
                     ? withLog(data, file, log.get())
                     : data.with(
-                            new Beside(Beside.Kind.LOG_OF_PACKED_FILE, log.get().toString()));
+                            new Beside(Beside.What.LOG_OF_PACKED_FILE, log.get().toString()));
         }
         return GardenerDeltas.lastRevisionAfter(file)
-                .map(revision -> data.with(new Beside(Beside.Kind.GARDENER_DELTAS, revision.toString())))
+                .map(revision -> data.with(new Beside(Beside.What.GARDENER_DELTAS, revision.toString())))
                 .orElse(data);
     }
 
@@ -42,11 +42,11 @@ final class GivenFileReader {
     private static RestoreSource withLog(RestoreSource data, Path database, Path log) {
         try {
             if (WalTail.isOfOtherCluster(database, log)) {
-                return data.with(new Beside(Beside.Kind.FOREIGN_LOG, log.toString()));
+                return data.with(new Beside(Beside.What.FOREIGN_LOG, log.toString()));
             }
             WalTail tail = WalTail.of(database, log);
             RestoreSource continued = tail.requests().isEmpty() ? data : data.withLog(log);
-            return tail.breaksOff() ? continued.with(new Beside(Beside.Kind.BROKEN_LOG, log.toString())) : continued;
+            return tail.breaksOff() ? continued.with(new Beside(Beside.What.BROKEN_LOG, log.toString())) : continued;
         } catch (IOException _) {
             // The restore reads it again, and says how to do without it.
             return data.withLog(log);

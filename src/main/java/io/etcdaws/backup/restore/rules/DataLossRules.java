@@ -221,7 +221,7 @@ final class DataLossRules {
     private static DataLoss beside(InventoryEntry.Beside found) {
         String log = "the member's last writes may be missing, because the log in " + found.detail();
         Fix copyAgain = Fix.of("to keep them, copy its whole data directory again, with no file packed");
-        return switch (found.kind()) {
+        return switch (found.what()) {
             case BROKEN_LOG -> DataLoss.unread(Need.CONFIRMATION, log + " is cut off, damaged or packed", copyAgain);
             case LOG_OF_PACKED_FILE ->
                 DataLoss.unread(

@@ -153,8 +153,8 @@ public sealed interface InventoryEntry
     record LogTail(RestoreCandidate database, long mostRevisions) implements InventoryEntry {}
 
     /** Something lies beside the file that the operator has named, and shows that a restore of that file may lack later writes. */
-    record Beside(Kind kind, String detail) implements InventoryEntry {
-        public enum Kind {
+    record Beside(What what, String detail) implements InventoryEntry {
+        public enum What {
             /** The log in this directory is cut off, damaged or packed. Its requests up to that place are applied. */
             BROKEN_LOG,
             /** The log in this directory is not applied, because it is from another cluster. */

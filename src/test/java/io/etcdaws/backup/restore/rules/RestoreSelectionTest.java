@@ -356,12 +356,12 @@ class RestoreSelectionTest {
 
     @ParameterizedTest
     @EnumSource
-    void aFileThatMayLackTheWritesBesideItNeedsConsent(InventoryEntry.Beside.Kind kind) {
+    void aFileThatMayLackTheWritesBesideItNeedsConsent(InventoryEntry.Beside.What what) {
         named = Optional.of(
                 new RestoreCandidate("db", "db", Kind.GIVEN, new DataStateVersion(Optional.empty(), 0, T0), List.of()));
         assertEquals(Optional.empty(), choice().refusal());
 
-        findings.add(new InventoryEntry.Beside(kind, "9"));
+        findings.add(new InventoryEntry.Beside(what, "9"));
 
         assertEquals(List.of("db --accept-data-loss"), advice());
         acceptsLoss = true;
