@@ -2,13 +2,16 @@ package io.etcdaws.backup.drill;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.fail;
 
 import io.etcdaws.backup.BackupInventoryBuilder;
 import io.etcdaws.backup.BackupReader;
 import io.etcdaws.backup.restore.BackupCase;
+import io.etcdaws.backup.restore.replay.ChangeReplayer;
 import io.etcdaws.backup.snapshot.RestoreDrill;
 import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
+import io.etcdaws.platform.datadir.EtcdSnapshotTool;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -46,8 +49,10 @@ class ChangeReplayDrillTest {
     }
 
     private Optional<String> drill() throws Exception {
+        ChangeReplayer unused = new ChangeReplayer(
+                new EtcdSnapshotTool(Path.of("etcdutl")), (_, _, _, _) -> fail("nothing is replayed"));
         return new ChangeReplayDrill(
-                        null, new BackupInventoryBuilder(backup), new DrillDirectory(directory, false), directory)
+                        unused, new BackupInventoryBuilder(backup), new DrillDirectory(directory, false), directory)
                 .around(first, directory.resolve("snapshot.db"));
     }
 
