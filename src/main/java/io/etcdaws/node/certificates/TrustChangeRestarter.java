@@ -19,7 +19,9 @@ public record TrustChangeRestarter(CertificateContext context) {
         boolean canBeAsked = node.separatesClients()
                 && context.machine().programs().succeeds("systemctl", "-q", "is-active", "etcd.service");
         Optional<EtcdTrust> trust = canBeAsked
-                ? Optional.of(trustOf(askTrust(node, context.etcd(), node.content(PkiFile.TOKEN))))
+                // A learner, or a member without quorum, fails the call although it knows the key of the token.
+                ? Optional.of(askTrust(node, context.etcd(), node.content(PkiFile.TOKEN)))
+                        .map(answer -> new EtcdTrust(answer.signers(), !answer.refusesCredentials()))
                 : Optional.empty();
         return TrustRestartRules.isNeeded(awaitsNewKey(), trust, X509Codec.subjects(node.content(PkiFile.CLIENT_CA)));
     }

@@ -185,6 +185,13 @@ final class CertificatesIT {
     }
 
     @Test
+    void anEtcdWithoutQuorumIsNotRestartedForItsAuthority() throws IOException {
+        assertMay(PkiFile.CLIENT.path(), "member add absent --peer-urls=http://127.0.0.1:1");
+
+        assertEquals("[]", commands.plan("restart-etcd"));
+    }
+
+    @Test
     void eachPassOfARotationWaitsUntilEtcdHasAppliedTheLastOne() throws IOException {
         commands.run("refresh");
         node.write("/root/old.pem", node.read(CLIENT));

@@ -21,7 +21,12 @@ public final class GatewayAnswer {
     }
 
     public static GatewayAnswer missing(String why) {
-        return new GatewayAnswer(why, Optional.empty(), Set.of(), Optional.empty());
+        return missing(why, Set.of());
+    }
+
+    /** The handshake may have shown the signers before the call failed. */
+    static GatewayAnswer missing(String why, Set<String> signers) {
+        return new GatewayAnswer(why, Optional.empty(), signers, Optional.empty());
     }
 
     /** The body, or why there is none. */
@@ -51,6 +56,14 @@ public final class GatewayAnswer {
     /** Whether the change is made. Another node may have made it. */
     public boolean isDone() {
         return succeeded() || reply.filter(EtcdErrorClassifier::existsAlready).isPresent();
+    }
+
+    /** Whether etcd has refused the token or a certificate. Other failures, such as those of a learner, say nothing about them. */
+    public boolean refusesCredentials() {
+        return reply.filter(it -> !it.ok())
+                .map(it -> EtcdErrorClassifier.of(it).kind())
+                .filter(Set.of(EtcdException.Kind.DENIED, EtcdException.Kind.GATEWAY)::contains)
+                .isPresent();
     }
 
     /** Whether etcd has refused the request because it has no token. */

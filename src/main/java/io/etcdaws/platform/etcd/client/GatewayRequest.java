@@ -2,12 +2,14 @@ package io.etcdaws.platform.etcd.client;
 
 import io.etcdaws.platform.etcd.ClientRestriction;
 import io.etcdaws.platform.etcd.credentials.ClientKeyManager;
+import io.etcdaws.platform.files.FileErrors;
 import io.etcdaws.platform.http.JdkHttpCaller;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Optional;
+import javax.net.ssl.SSLContext;
 
 /**
  * A request to etcd of the commands that manage certificates. They start no actors, and need the result of a new TLS handshake. So the JDK
@@ -66,7 +68,14 @@ public final class GatewayRequest {
             String endpoint, ClientKeyManager identity, List<X509Certificate> authorities, Optional<String> token)
             throws IOException, GeneralSecurityException {
         String url = "https://" + endpoint + path;
-        JdkHttpCaller.Answer answer = JdkHttpCaller.send(url, Optional.of(identity.trusting(authorities)), body, token);
+        SSLContext tls = identity.trusting(authorities);
+        JdkHttpCaller.Answer answer;
+        try {
+            answer = JdkHttpCaller.send(url, Optional.of(tls), body, token);
+        } catch (IOException e) {
+            return GatewayAnswer.missing(
+                    "cannot call " + endpoint + ": " + FileErrors.describe(e), identity.acceptedSigners());
+        }
         HttpReply reply = new HttpReply(url, answer.status(), Optional.empty(), Optional.empty(), answer.body());
         return new GatewayAnswer(
                 answer.body().strip(), Optional.of(reply), identity.acceptedSigners(), answer.certificate());
