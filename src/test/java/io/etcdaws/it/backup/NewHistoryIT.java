@@ -163,7 +163,7 @@ class NewHistoryIT extends RecordingTest {
         node.run("snapshot", "save").succeeded();
 
         LabNode old = backedUp(loseAll(group)).withRelease(Release.last());
-        assertEnds(7, "may be the latest", restore(old, "latest --yes"));
+        assertSays(restore(old, "latest --yes").succeeded(), "(revision 2,");
 
         LabNode next = backedUp(loseAll(group));
         restoreOn(next);
