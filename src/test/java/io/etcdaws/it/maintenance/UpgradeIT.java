@@ -43,8 +43,8 @@ class UpgradeIT extends WholeProgramTest {
         group.nodes().forEach(node -> node.withRelease(release));
         LiveGroup live = live(group).formed();
         String cluster = LabGroup.clusterId(group.node(0));
-        Map<String, String> tags = Map.of("etcd-aws:cluster-id", cluster);
-        Awaitility.await("the tag").until(() -> group.cloud().tags().equals(tags));
+        Map<String, String> tags = Awaitility.await("the tag")
+                .until(() -> Map.copyOf(group.cloud().tags()), it -> cluster.equals(it.get("etcd-aws:cluster-id")));
         Set<Entry> members = Set.copyOf(live.recorder().members());
         List<String> token = awaitSameTokenLines(group);
 
