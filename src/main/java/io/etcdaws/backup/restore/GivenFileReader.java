@@ -46,7 +46,9 @@ final class GivenFileReader {
             }
             WalTail tail = WalTail.of(database, log);
             RestoreSource continued = tail.requests().isEmpty() ? data : data.withLog(log);
-            return tail.breaksOff() ? continued.with(new Beside(Beside.What.BROKEN_LOG, log.toString())) : continued;
+            return tail.end() == WalTail.End.WHOLE
+                    ? continued
+                    : continued.with(new Beside(Beside.What.BROKEN_LOG, log.toString()));
         } catch (IOException _) {
             // The restore reads it again, and says how to do without it.
             return data.withLog(log);

@@ -281,6 +281,9 @@ final class NodeDataFinder {
     private RestoreSource withLogTail(RestoreSource source, Path database) {
         try {
             WalTail tail = WalTail.of(database, data.logOf(database));
+            if (tail.end() == WalTail.End.BROKEN) {
+                problems.add(new InventoryEntry.BrokenLog(source.candidate()));
+            }
             if (!tail.requests().isEmpty()) {
                 problems.add(new InventoryEntry.LogTail(source.candidate(), tail.mostRevisions()));
                 return source.withLog(data.logOf(database));

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -31,10 +32,11 @@ import java.util.TreeMap;
 /**
  * Holds the requests in a member's write-ahead log that its database lacks. etcd acknowledges a write once it is in the log, and saves the database
  * only ten times a second. The log learns even later which entries are committed, so the tail has all of them.
- *
- * @param breaksOff whether the log is missing, cut off or damaged, so that later requests may be missing
  */
-public record WalTail(List<Request> requests, boolean breaksOff) {
+public record WalTail(List<Request> requests, End end) {
+    /** A disk writes a sector wholly or not at all. */
+    private static final int SECTOR_BYTES = 512;
+
     /** Requests from this field on are about the cluster's members and version. A scratch etcd has other members, and would exit. */
     private static final int FIRST_FIELD_OF_CLUSTER = 1300;
 
@@ -44,6 +46,18 @@ public record WalTail(List<Request> requests, boolean breaksOff) {
 
     /** {@code etcdctl backup} replaces the members in its copy of the database with this one, and gives the log another id. */
     private static final String MEMBER_OF_ETCDCTL_BACKUP = "etcdctl-v2-backup";
+
+    /** Says how the log ends. */
+    public enum End {
+        WHOLE,
+        /**
+         * The last record is unfinished, or no room follows it. A crash leaves such a log, and etcd has acknowledged nothing that it lacks. A copy
+         * that was interrupted looks the same.
+         */
+        ABRUPT,
+        /** The log is missing, cut off or damaged, so acknowledged requests may be missing. */
+        BROKEN
+    }
 
     /** Says where a request is in a file of the log. */
     public record Request(Path file, long offset, long length) {
@@ -80,15 +94,19 @@ public record WalTail(List<Request> requests, boolean breaksOff) {
             applied = file.appliedEntry();
         }
         if (applied == 0) {
-            return new WalTail(List.of(), false);
+            return new WalTail(List.of(), End.WHOLE);
         }
         NavigableMap<Long, Request> entries = new TreeMap<>();
         List<Path> files = filesAfter(applied, log);
-        boolean breaksOff = files.isEmpty();
+        End end = End.BROKEN;
+        boolean lacksRecords = false;
         for (Path file : files) {
-            long end = readEntries(file, applied, entries);
-            // etcd reserves room in its newest file, and gives it back when it begins the next one.
-            breaksOff |= !hasOnlyZerosFrom(end, file) || (file.equals(files.getLast()) && end == Files.size(file));
+            long validBytes = readEntries(file, applied, entries);
+            if (file.equals(files.getLast())) {
+                end = endOfNewest(file, validBytes);
+            } else {
+                lacksRecords |= !hasOnlyZerosFrom(validBytes, file);
+            }
         }
         List<Request> requests = new ArrayList<>();
         for (long index = applied + 1; entries.containsKey(index); index++) {
@@ -100,7 +118,23 @@ public record WalTail(List<Request> requests, boolean breaksOff) {
                 requests.add(request);
             }
         }
-        return new WalTail(List.copyOf(requests), breaksOff || !entries.isEmpty());
+        return new WalTail(List.copyOf(requests), lacksRecords || !entries.isEmpty() ? End.BROKEN : end);
+    }
+
+    private static End endOfNewest(Path file, long validBytes) throws IOException {
+        long size = Files.size(file);
+        if (hasOnlyZerosFrom(validBytes, file)) {
+            // etcd reserves room in its newest file, but gives that room back when it repairs the file after a crash.
+            return validBytes < size ? End.WHOLE : End.ABRUPT;
+        }
+        ByteBuffer frame = ByteBuffer.allocate(Long.BYTES).order(ByteOrder.LITTLE_ENDIAN);
+        try (FileChannel in = FileChannel.open(file)) {
+            in.read(frame, validBytes);
+        }
+        long record = validBytes + Long.BYTES;
+        long lastByte = record + WalIdReader.length(frame.getLong(0)) - 1;
+        long lastSector = Math.max(record, lastByte - lastByte % SECTOR_BYTES);
+        return lastByte < size && hasOnlyZerosFrom(lastSector, file) ? End.ABRUPT : End.BROKEN;
     }
 
     /** Returns whether a log belongs to none of the members in a database. A database that names no member cannot tell. */

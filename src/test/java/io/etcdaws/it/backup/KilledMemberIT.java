@@ -10,13 +10,17 @@ import io.etcdaws.it.LabNode;
 import io.etcdaws.it.Processes;
 import io.etcdaws.it.RecordingTest;
 import io.etcdaws.it.Tools.Etcd;
+import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.datadir.DatabaseFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestFactory;
 
 /** Tests a restore from a member whose last writes are only in its write-ahead log. */
 @Tag("replay")
@@ -54,6 +58,49 @@ class KilledMemberIT extends RecordingTest {
 
         assertSays(restore.await(LabNode.LIMIT).succeeded(), "of etcd's log, up to revision " + last);
         assertEquals(acknowledged, KeyClient.keysIn(etcd.all()));
+    }
+
+    /** Each row has what happens to the log, a command that does so at the offset of the last value, and whether acknowledged writes may be lost. */
+    private static final String LOGS = """
+            it is whole                         | true                                                         | false
+            a crash has torn its last record    | truncate -s $(((AT + 1024) / 512 * 512)) $LOG; truncate -s 64M $LOG | false
+            it is cut off in a record           | truncate -s $((AT + 1024)) $LOG                              | true
+            a byte of its last write is wrong   | printf y >byte; dd if=byte of=$LOG bs=1 seek=$AT conv=notrunc  | true
+            a sector in its middle is empty     | dd if=/dev/zero of=$LOG bs=512 seek=$((AT / 512 - 8)) count=1 conv=notrunc | true
+            """;
+
+    @TestFactory
+    Stream<DynamicTest> aBrokenLogNeedsConsentAndOneThatACrashLeavesDoesNot() {
+        LabNode node = backedUp(groupOf(1, Etcd.CURRENT, "--backend-batch-interval=10m")
+                .serving()
+                .node(0));
+        KeyClient etcd = new KeyClient(node);
+        etcd.write("saved", "in both");
+        node.etcdctl("defrag").succeeded();
+        node.run("snapshot", "save").succeeded();
+        etcd.write("earlier", "x".repeat(8000));
+        etcd.write("last", "LAST VALUE" + "x".repeat(8000));
+        node.killEtcd();
+        String shell = "cd " + directory + "; LOG=$(ls " + node.dataDirectory() + "/member/wal/*.wal); ";
+        Processes.run(shell + "cp $LOG whole");
+        String again = shell + "cp whole $LOG; AT=$(grep -abo 'LAST VALUE' $LOG | cut -d: -f1); ";
+        return LOGS.lines()
+                .map(line -> Stream.of(line.split("\\|", -1)).map(String::strip).toList())
+                .map(row -> DynamicTest.dynamicTest(row.getFirst(), () -> {
+                    Processes.run(again + row.get(1));
+                    checkRestore(node, Boolean.parseBoolean(row.get(2)));
+                }));
+    }
+
+    private static void checkRestore(LabNode node, boolean mayLoseWrites) {
+        Processes.Result plain = restore(node, "latest --replace --yes");
+
+        assertEquals(mayLoseWrites, plain.toString().contains("is cut off or damaged"), plain::toString);
+        assertEquals(mayLoseWrites ? ExitCode.REFUSED.code() : 0, plain.exitCode(), plain::toString);
+        if (mayLoseWrites) {
+            assertSays(
+                    restore(node, "latest --replace --yes --accept-data-loss").succeeded(), "is cut off or damaged");
+        }
     }
 
     /** Nobody can tell this write from one that the two lost members have acknowledged. */

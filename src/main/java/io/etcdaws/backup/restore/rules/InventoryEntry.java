@@ -30,6 +30,7 @@ public sealed interface InventoryEntry
                 InventoryEntry.StoreFault,
                 InventoryEntry.Skipped,
                 InventoryEntry.LogTail,
+                InventoryEntry.BrokenLog,
                 InventoryEntry.Beside,
                 InventoryEntry.OtherLocation,
                 InventoryEntry.Recorded,
@@ -151,6 +152,9 @@ public sealed interface InventoryEntry
      * later revision: a leader that was cut off can have requests that the cluster never accepted.
      */
     record LogTail(RestoreCandidate database, long mostRevisions) implements InventoryEntry {}
+
+    /** The log of a database on this node is missing, cut off or damaged, so any number of acknowledged writes may follow what can be read. */
+    record BrokenLog(RestoreCandidate database) implements InventoryEntry {}
 
     /** Something lies beside the file that the operator has named, and shows that a restore of that file may lack later writes. */
     record Beside(What what, String detail) implements InventoryEntry {

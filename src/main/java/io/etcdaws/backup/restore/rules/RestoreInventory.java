@@ -59,6 +59,7 @@ public final class RestoreInventory {
             case RestoreCandidate data -> placed(data);
             case InventoryEntry.LogTail(RestoreCandidate database, long mostRevisions) ->
                 new InventoryEntry.LogTail(placed(database), mostRevisions);
+            case InventoryEntry.BrokenLog(RestoreCandidate database) -> new InventoryEntry.BrokenLog(placed(database));
             case InventoryEntry.LostFilesCheck _,
                     InventoryEntry.Continuation _,
                     InventoryEntry.Flaw _,
@@ -147,6 +148,7 @@ public final class RestoreInventory {
                     InventoryEntry.Skipped _,
                     InventoryEntry.Beside _,
                     InventoryEntry.LogTail _,
+                    InventoryEntry.BrokenLog _,
                     InventoryEntry.OtherLocation _,
                     InventoryEntry.Recorded _,
                     InventoryEntry.Reached _,

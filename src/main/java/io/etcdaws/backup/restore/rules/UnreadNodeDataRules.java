@@ -53,6 +53,7 @@ public record UnreadNodeDataRules(RestoreCandidateRanking ranking, Observation s
                         unidentified(data),
                         unread(data),
                         inLog(data),
+                        inBrokenLog(data),
                         outside(
                                 ranking.intent(),
                                 ranking.inventory().all(InventoryEntry.Outsider.class),
@@ -116,6 +117,26 @@ public record UnreadNodeDataRules(RestoreCandidateRanking ranking, Observation s
                                         "to include those that it is known to have accepted, let etcd start first",
                                         ExternalCommand.START_ETCD.here())
                                 : Fix.NONE));
+    }
+
+    /**
+     * Returns the loss of writes after the place where a log on this node breaks off. A cluster that serves has those writes. Data that was set aside
+     * only counts if it is used, because a member is rebuilt for such damage, and its old data stays on the disk.
+     */
+    private Stream<DataLoss> inBrokenLog(RestoreCandidate data) {
+        return ranking.inventory()
+                .all(InventoryEntry.BrokenLog.class)
+                .map(InventoryEntry.BrokenLog::database)
+                .filter(it -> it.name().equals(data.name())
+                        || (wantsLatest()
+                                && it.own()
+                                && it.isOfSameCluster(data)
+                                && !ranking.inventory().isSuspect(it)
+                                && !seen.clusters().serves()))
+                .map(it -> DataLoss.unread(
+                        DataLossRules.unlessDeliberate(ranking.intent(), Need.UNSAVED_WRITES),
+                        "the last writes may be missing, because the log of " + it + " is cut off or damaged",
+                        Fix.of("if another member still has its disk, run the restore on its node")));
     }
 
     private Stream<DataLoss> unread(RestoreCandidate data) {

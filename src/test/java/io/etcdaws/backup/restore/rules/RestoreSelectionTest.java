@@ -328,6 +328,34 @@ class RestoreSelectionTest {
         assertEquals(isRefused, choice().refusal().isPresent());
     }
 
+    @ParameterizedTest
+    @ValueSource(longs = {40, 50, 60})
+    void aBrokenLogMayHaveHadLaterWritesThanAnyData(long ofSnapshot) {
+        snapshot(ofSnapshot);
+        RestoreCandidate own = RestoreCandidate.ownDatabase("/db", new DataStateVersion(Optional.of(CLUSTER), 50, T0));
+        candidates.add(own);
+        assertEquals(Optional.empty(), choice().refusal());
+
+        findings.add(new InventoryEntry.BrokenLog(own));
+
+        assertTrue(
+                refusal().toString().contains("is cut off or damaged"),
+                refusal().toString());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"40, true", "60, false"})
+    void aBrokenLogThatWasSetAsideOnlyCountsIfItsDataIsUsed(long ofSnapshot, boolean isRefused) {
+        snapshot(ofSnapshot);
+        DataStateVersion version = new DataStateVersion(Optional.of(CLUSTER), 50, T0);
+        RestoreCandidate old =
+                new RestoreCandidate("/old/db", "old data", RestoreCandidate.Kind.DATABASE, version, List.of());
+        candidates.add(old);
+        findings.add(new InventoryEntry.BrokenLog(old));
+
+        assertEquals(isRefused, choice().refusal().isPresent());
+    }
+
     @Test
     void onlyAStoppedEtcdIsAdvisedToApplyItsLog() {
         snapshot(52);
