@@ -7,6 +7,7 @@ import io.etcdaws.backup.rules.BackupStatus;
 import io.etcdaws.backup.rules.RecordingHealth;
 import io.etcdaws.backup.rules.SnapshotPosition;
 import io.etcdaws.backup.snapshot.DataDifferenceMarkerFile;
+import io.etcdaws.backup.snapshot.ExpirationRuleFinder;
 import io.etcdaws.backup.snapshot.LostFileSearch;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.backup.store.SnapshotStore;
@@ -87,12 +88,16 @@ public record BackupHealthReader(
                 .exact();
         return new Stored(
                 BackupStatus.after(
-                        Threads.wallClock(),
-                        settings.backup().snapshots().interval(),
-                        location.toString(),
-                        newest,
-                        Optional.empty(),
-                        snapshots.drillNotes().failedDrill()),
+                                Threads.wallClock(),
+                                settings.backup().snapshots().interval(),
+                                location.toString(),
+                                newest,
+                                Optional.empty(),
+                                snapshots.drillNotes().failedDrill())
+                        .under(
+                                newest.isPresent()
+                                        ? new ExpirationRuleFinder(snapshots).ofBackup(newest.get())
+                                        : Optional.empty()),
                 drilled.map(snapshots.drillNotes()::drilledAt),
                 drilled,
                 // A group that waits for this backup has no new cluster yet.

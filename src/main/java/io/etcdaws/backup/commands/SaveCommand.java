@@ -6,6 +6,7 @@ import io.etcdaws.backup.ports.DifferingDataGuard;
 import io.etcdaws.backup.rules.SnapshotName;
 import io.etcdaws.backup.rules.SnapshotProvenance;
 import io.etcdaws.backup.rules.SnapshotSchedule;
+import io.etcdaws.backup.snapshot.ExpirationRuleFinder;
 import io.etcdaws.backup.snapshot.HistoryKeeper;
 import io.etcdaws.backup.snapshot.OnDemandSnapshotSaver;
 import io.etcdaws.backup.snapshot.Snapshot;
@@ -33,6 +34,7 @@ import io.etcdaws.platform.etcd.MemberSnapshot;
 import io.etcdaws.platform.etcd.client.ChangeSource;
 import io.etcdaws.platform.etcd.client.HttpEtcdClient;
 import io.etcdaws.platform.etcd.credentials.CredentialsException;
+import io.etcdaws.platform.files.FileErrors;
 import io.etcdaws.platform.files.NewFileCheck;
 import io.etcdaws.platform.os.ProcessUser;
 import io.etcdaws.platform.os.Retry;
@@ -222,6 +224,24 @@ public final class SaveCommand implements MutatingCommand<SaveCommand.Plan> {
             snapshots.names().add(name, saved.id());
         }
         ListedSnapshot listed = new ListedSnapshot(saved, names, Optional.empty());
-        return CommandReport.of("saved " + listed.line(), Map.of("saved", true, "snapshot", listed.json()));
+        CommandReport report =
+                CommandReport.of("saved " + listed.line(), Map.of("saved", true, "snapshot", listed.json()));
+        return names.isEmpty() ? report : requireKept(saved, snapshots, report);
+    }
+
+    /** A name promises that the snapshot stays. */
+    private static CommandReport requireKept(Snapshot saved, SnapshotRepository snapshots, CommandReport report) {
+        try {
+            return new ExpirationRuleFinder(snapshots)
+                    .ofSnapshot(saved.point())
+                    .map(rule -> report.failing(ExitCode.REFUSED, rule.problem().after("the snapshot is saved, but ")))
+                    .orElse(report);
+        } catch (IOException e) {
+            return report.failing(
+                    ExitCode.of(e),
+                    FileErrors.problem(e)
+                            .after(
+                                    "the snapshot is saved, but etcd-aws cannot tell whether a lifecycle rule deletes it: "));
+        }
     }
 }

@@ -9,6 +9,7 @@ import io.etcdaws.backup.rules.SnapshotProvenance;
 import io.etcdaws.backup.rules.SnapshotRetrySchedule;
 import io.etcdaws.backup.rules.SnapshotSchedule;
 import io.etcdaws.backup.rules.jobs.BackupFacts;
+import io.etcdaws.backup.snapshot.ExpirationRuleFinder;
 import io.etcdaws.backup.snapshot.NewestSnapshot;
 import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
@@ -19,6 +20,7 @@ import io.etcdaws.model.check.Finding;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.SnapshotId;
 import io.etcdaws.model.time.MonotonicTime;
+import io.etcdaws.platform.files.FileErrors;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
@@ -179,12 +181,26 @@ public record SnapshotJob(BackupJobDependencies dependencies) implements BackupJ
         List<SnapshotId> ids = snapshots.listUnmarked().presentOf(cluster);
         NewestSnapshot newest =
                 snapshots.newest(ids.stream(), dependencies.clock().wallClock().plus(ahead));
-        SnapshotListing listing = known.next(cluster, context.now(), ahead, ids, newest.readable());
+        SnapshotListing listing =
+                withExpiration(known.next(cluster, context.now(), ahead, ids, newest.readable()), snapshots);
         return newest.withheld()
                 .map(it -> listing.withholding(
                         new SnapshotListing.Withheld(it.id(), it.toString()),
                         saved.map(Snapshot::id).filter(ids::contains).isPresent()))
                 .orElse(listing);
+    }
+
+    /** If the store does not answer, its last answer stays, and the snapshot is still saved. */
+    private static SnapshotListing withExpiration(SnapshotListing listing, SnapshotRepository snapshots) {
+        try {
+            return listing.newest().isPresent()
+                    ? listing.under(new ExpirationRuleFinder(snapshots)
+                            .ofBackup(listing.newest().get()))
+                    : listing;
+        } catch (IOException e) {
+            log.warn("cannot tell whether a lifecycle rule deletes the backup: {}", FileErrors.describe(e));
+            return listing;
+        }
     }
 
     private UnaryOperator<State> save(State before, BackupJobContext context) throws IOException {
@@ -266,7 +282,8 @@ public record SnapshotJob(BackupJobDependencies dependencies) implements BackupJ
         return location()
                 .map(it -> BackupStatus.after(
                         now, interval(), it, listing.newest(), problem.or(() -> withheld), Optional.empty()))
-                .map(status -> withheld.map(status::withholding).orElse(status));
+                .map(status -> withheld.map(status::withholding).orElse(status))
+                .map(status -> status.under(listing.expiration()));
     }
 
     @Override

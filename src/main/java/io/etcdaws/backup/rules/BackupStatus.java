@@ -64,6 +64,18 @@ public record BackupStatus(Optional<String> location, Optional<SnapshotPosition>
                         Fix.of("correct this, then run a drill", EtcdAwsCommand.VERIFY_SNAPSHOT))));
     }
 
+    /** Returns the state if the store may have a rule that deletes the backup. Missing snapshots are reported first. */
+    public BackupStatus under(Optional<ExpirationRule> rule) {
+        return new BackupStatus(
+                location,
+                newest,
+                condition
+                        .filter(it -> it.kind() == Kind.BACKUPS_FAILING)
+                        .or(() -> rule.map(it ->
+                                new Finding(Kind.BACKUPS_FAILING, it.problem().after("backups are failing, because "))))
+                        .or(() -> condition));
+    }
+
     public static Finding drillFailed(String why) {
         return new Finding(
                 Kind.DRILL_FAILED,

@@ -16,6 +16,7 @@ import java.util.Optional;
  * @param withheld is a later snapshot than {@code newest} that the store does not hand out. It counts for the schedule, because another upload would
  *     not help
  * @param sawNewAt says when a listing last had a new snapshot
+ * @param expiration is the store's last answer about a rule that deletes the backup
  */
 public record SnapshotListing(
         Optional<ClusterId> cluster,
@@ -24,7 +25,8 @@ public record SnapshotListing(
         List<SnapshotId> ids,
         Optional<SnapshotPosition> newest,
         Optional<Withheld> withheld,
-        MonotonicTime sawNewAt) {
+        MonotonicTime sawNewAt,
+        Optional<ExpirationRule> expiration) {
     public record Withheld(SnapshotId id, String why) {}
 
     public static final SnapshotListing NONE = new SnapshotListing(
@@ -34,7 +36,8 @@ public record SnapshotListing(
             List.of(),
             Optional.empty(),
             Optional.empty(),
-            MonotonicTime.NEVER);
+            MonotonicTime.NEVER,
+            Optional.empty());
 
     public SnapshotListing next(
             ClusterId of,
@@ -49,7 +52,12 @@ public record SnapshotListing(
                 listed,
                 latest,
                 Optional.empty(),
-                ids.containsAll(listed) && !equals(NONE) ? sawNewAt : now);
+                ids.containsAll(listed) && !equals(NONE) ? sawNewAt : now,
+                expiration);
+    }
+
+    public SnapshotListing under(Optional<ExpirationRule> rule) {
+        return new SnapshotListing(cluster, at, ahead, ids, newest, withheld, sawNewAt, rule);
     }
 
     /**
@@ -58,7 +66,7 @@ public record SnapshotListing(
      */
     public SnapshotListing withholding(Withheld snapshot, boolean hasSavedOne) {
         return newest.isPresent() || hasSavedOne
-                ? new SnapshotListing(cluster, at, ahead, ids, newest, Optional.of(snapshot), sawNewAt)
+                ? new SnapshotListing(cluster, at, ahead, ids, newest, Optional.of(snapshot), sawNewAt, expiration)
                 : this;
     }
 
@@ -69,7 +77,7 @@ public record SnapshotListing(
 
     /** Drops the newest snapshot, because it may have been marked as suspect, or have vanished. */
     public SnapshotListing withoutNewest() {
-        return new SnapshotListing(cluster, at, ahead, ids, Optional.empty(), withheld, sawNewAt);
+        return new SnapshotListing(cluster, at, ahead, ids, Optional.empty(), withheld, sawNewAt, expiration);
     }
 
     /** Returns whether a snapshot is urgent: without one there is no backup at all, so no node waits for its turn, or for a round. */

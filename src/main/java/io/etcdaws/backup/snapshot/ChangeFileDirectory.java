@@ -188,6 +188,11 @@ public final class ChangeFileDirectory {
         return found.get();
     }
 
+    /** Returns the name that the file has in the store. */
+    String nameOf(ChangeFileName file) {
+        return directory + file;
+    }
+
     public InputStream open(ChangeFileName file) throws IOException {
         return store.open(directory + file);
     }

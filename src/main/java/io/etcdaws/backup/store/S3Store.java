@@ -11,9 +11,11 @@ import java.nio.file.NoSuchFileException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.slf4j.Logger;
@@ -21,6 +23,7 @@ import org.slf4j.LoggerFactory;
 import software.amazon.awssdk.services.s3.model.CreateMultipartUploadResponse;
 import software.amazon.awssdk.services.s3.model.DeleteObjectsResponse;
 import software.amazon.awssdk.services.s3.model.DeletedObject;
+import software.amazon.awssdk.services.s3.model.HeadObjectResponse;
 import software.amazon.awssdk.services.s3.model.ObjectIdentifier;
 import software.amazon.awssdk.services.s3.model.S3Object;
 
@@ -31,6 +34,7 @@ public final class S3Store implements SnapshotStore {
     static final int MOST_FILES = 100_000;
 
     private static final int PAGE = 1000;
+    private static final Pattern EXPIRATION = Pattern.compile("expiry-date=\"[^\"]+\"(?:, *rule-id=\"(.*)\")?");
     private static final Logger log = LoggerFactory.getLogger(S3Store.class);
 
     private final URI location;
@@ -138,6 +142,28 @@ public final class S3Store implements SnapshotStore {
     @Override
     public Optional<S3Versions> versions() {
         return Optional.of(new S3Versions(this, bucket, prefix));
+    }
+
+    @Override
+    public Optional<Lifecycle> lifecycle() {
+        return Optional.of(this::ruleThatExpires);
+    }
+
+    /** Reads the header {@code x-amz-expiration}, which needs no right to read the bucket's rules. A directory bucket sends it without a date. */
+    private Optional<String> ruleThatExpires(String name) throws IOException {
+        try {
+            HeadObjectResponse head = bucket.callSmall(
+                    "s3:GetObject",
+                    s3 -> s3.headObject(it -> it.bucket(bucket.name()).key(prefix + name)));
+            return Optional.ofNullable(head.expiration())
+                    .flatMap(header -> EXPIRATION.matcher(header).results().findFirst())
+                    .map(found -> Objects.toString(found.group(1), ""));
+        } catch (IOException e) {
+            if (S3ErrorResponse.in(e).filter(S3ErrorResponse::isAboutFile).isPresent()) {
+                return Optional.empty();
+            }
+            throw e;
+        }
     }
 
     @Override

@@ -120,6 +120,17 @@ public interface SnapshotStore extends AutoCloseable {
         return Optional.empty();
     }
 
+    /** Empty if this kind of store deletes no file by itself. */
+    default Optional<Lifecycle> lifecycle() {
+        return Optional.empty();
+    }
+
+    /** The rules by which a store deletes files. */
+    interface Lifecycle {
+        /** Returns the id of the rule that will delete a file, or empty if there is no such rule or file. Old versions do not count. */
+        Optional<String> ruleThatExpires(String name) throws IOException;
+    }
+
     /** Deletes a file, if it exists. */
     void delete(String name) throws IOException;
 

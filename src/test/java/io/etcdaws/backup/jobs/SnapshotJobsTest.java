@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.Samples;
+import io.etcdaws.backup.rules.ChangeFileName;
 import io.etcdaws.backup.rules.ExtraSnapshotRequest;
 import io.etcdaws.backup.rules.jobs.BackupFacts;
 import io.etcdaws.backup.snapshot.DataDifferenceMarkerFile;
@@ -144,6 +145,34 @@ class SnapshotJobsTest {
         rounds(90, Duration.ofMinutes(1));
 
         assertEquals(List.of(Finding.Kind.BACKUPS_FAILING, Finding.Kind.JOB_FAILED), jobs.kinds());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {".db.gz", ".json", "@changes/"})
+    void backupsFailWhileALifecycleRuleDeletesAnyKindOfFile(String part) throws IOException {
+        snapshots.changesOf(Samples.CLUSTER).write(new ChangeFileName(2, 42, now, 0, false), _ -> {});
+        store.lifecycle = Optional.of(name -> Optional.of("tidy").filter(_ -> name.contains(part)));
+        rounds(2, Duration.ofMinutes(1));
+        assertEquals(List.of(Finding.Kind.BACKUPS_FAILING), jobs.kinds());
+
+        store.lifecycle = Optional.of(_ -> Optional.empty());
+        rounds(30, Duration.ofMinutes(1));
+
+        assertEquals(List.of(), jobs.kinds());
+    }
+
+    @Test
+    void anUnansweredQuestionAboutTheLifecycleNeitherEndsTheConditionNorStopsTheSnapshots() {
+        store.lifecycle = Optional.of(_ -> Optional.of("tidy"));
+        rounds(2, Duration.ofMinutes(1));
+        store.lifecycle = Optional.of(_ -> {
+            throw new IOException("503");
+        });
+
+        rounds(60, Duration.ofMinutes(1));
+
+        assertEquals(List.of(Finding.Kind.BACKUPS_FAILING), jobs.kinds());
+        assertEquals(3, streams);
     }
 
     @Test

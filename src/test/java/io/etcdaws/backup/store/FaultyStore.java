@@ -9,6 +9,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /** A directory whose clock and failures a test sets. */
@@ -24,6 +25,7 @@ public final class FaultyStore implements SnapshotStore {
     public Step list = _ -> {};
     public int listings;
     public Step delete = _ -> {};
+    public Optional<Lifecycle> lifecycle = Optional.empty();
     private final SnapshotStore files;
 
     public FaultyStore(Path directory) {
@@ -73,6 +75,11 @@ public final class FaultyStore implements SnapshotStore {
     public Instant tryToWrite() throws IOException {
         tryToWrite.before("");
         return clock.get();
+    }
+
+    @Override
+    public Optional<Lifecycle> lifecycle() {
+        return lifecycle;
     }
 
     @Override

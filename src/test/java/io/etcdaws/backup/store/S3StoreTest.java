@@ -604,6 +604,28 @@ class S3StoreTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            x-amz-expiration: expiry-date="Fri, 23 Dec 2012 00:00:00 GMT", rule-id="picture-deletion-rule" | picture-deletion-rule
+            x-amz-expiration: expiry-date="Fri, 23 Dec 2012 00:00:00 GMT"                                  | ''
+            x-amz-expiration: NotImplemented                                                               |
+            ETag: "e"                                                                                      |
+            """)
+    void onlyAnExpiryDateShowsARuleThatDeletesAFile(String header, String rule) throws IOException {
+        fail("Head", 1, http(200, XML, "", header));
+
+        assertEquals(Optional.ofNullable(rule), store.lifecycle().orElseThrow().ruleThatExpires("a"));
+    }
+
+    @Test
+    void aMissingFileHasNoRuleAndARefusalProvesNothing() throws IOException {
+        SnapshotStore.Lifecycle lifecycle = store.lifecycle().orElseThrow();
+        assertEquals(Optional.empty(), lifecycle.ruleThatExpires("a"));
+
+        fail("Head", 1, xml(403, ""));
+        assertThrows(IOException.class, () -> lifecycle.ruleThatExpires("a"));
+    }
+
     @Test
     void findsAVanishedFileWithoutAListingOrADownload() throws IOException {
         store.tryToRead("a");
