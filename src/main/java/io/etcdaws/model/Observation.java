@@ -34,7 +34,7 @@ import java.util.stream.Stream;
  *
  * @param now says when the last answer arrived
  * @param peers holds what a probe saw at each address
- * @param earlierBackup the latest cluster in the backup of a group without a tag. A group that is created again has lost its tag, but not its
+ * @param earlierBackup what a group without a tag has found in the location of its backup. A group that is created again has lost its tag, but not its
  *     backup. It is only read if it can keep a cluster from forming
  * @param clusters follows from the group and the peers. It is kept, because many rules and jobs ask for it
  */
@@ -45,7 +45,7 @@ public record Observation(
         Map<HostAddress, PeerState> peers,
         FoundClusters clusters,
         ObservedFiles files,
-        ReadResult<ClusterId> earlierBackup,
+        ReadResult<EarlierBackup> earlierBackup,
         ObservedHistory history,
         ReconcilerProcessFacts process) {
     /** At most this much time may pass between a scan of the group and the start of an etcd that forms a cluster. */
@@ -98,7 +98,7 @@ public record Observation(
         return new Observation(now, self, group, peers, clusters, read, earlierBackup, history, process);
     }
 
-    public Observation withEarlierBackup(ReadResult<ClusterId> found) {
+    public Observation withEarlierBackup(ReadResult<EarlierBackup> found) {
         return new Observation(now, self, group, peers, clusters, files, found, history, process);
     }
 

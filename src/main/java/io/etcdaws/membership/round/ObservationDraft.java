@@ -6,6 +6,7 @@ import io.etcdaws.membership.rules.lifecycle.VanishedInstancesRules;
 import io.etcdaws.model.ClusterFinder;
 import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.DecisionPolicy.Role;
+import io.etcdaws.model.EarlierBackup;
 import io.etcdaws.model.FoundClusters;
 import io.etcdaws.model.MemberRecord;
 import io.etcdaws.model.ObservedFiles;
@@ -20,7 +21,6 @@ import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.InstanceSighting;
 import io.etcdaws.model.aws.InstanceState;
 import io.etcdaws.model.aws.LocalNode;
-import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.EtcdEndpoint;
 import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.Member;
@@ -139,7 +139,10 @@ record ObservationDraft(
     }
 
     Finished finish(
-            MonotonicTime now, LocalFiles.Contents files, ReadResult<ClusterId> backup, Optional<OperatorPause> pause) {
+            MonotonicTime now,
+            LocalFiles.Contents files,
+            ReadResult<EarlierBackup> backup,
+            Optional<OperatorPause> pause) {
         FoundClusters found = ClusterFinder.find(group, self, peers);
         GroupObservationHistory learned = learn(found, now);
         ObservedFiles read = files.observed(files.peersFileOf(self));

@@ -1,6 +1,7 @@
 package io.etcdaws.membership.round;
 
 import io.etcdaws.model.ActionResults;
+import io.etcdaws.model.EarlierBackup;
 import io.etcdaws.model.FoundClusters;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.ObservedFiles;
@@ -12,7 +13,6 @@ import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.LifecycleState;
 import io.etcdaws.model.aws.LocalNode;
-import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.read.ReadResult;
 import io.etcdaws.model.time.MonotonicTime;
@@ -27,7 +27,7 @@ record ObserverFindings(
         Map<HostAddress, PeerState> peers,
         FoundClusters clusters,
         ObservedFiles files,
-        ReadResult<ClusterId> earlierBackup,
+        ReadResult<EarlierBackup> earlierBackup,
         ObservedHistory history) {
     Optional<LifecycleState> lifecycle() {
         return group.find(self.id()).flatMap(Instance::lifecycle);

@@ -14,11 +14,11 @@ import io.etcdaws.membership.rules.LastHealthyPeers;
 import io.etcdaws.membership.rules.start.StartFacts;
 import io.etcdaws.membership.rules.start.StartFacts.Stage;
 import io.etcdaws.model.DecisionPolicy.Role;
+import io.etcdaws.model.EarlierBackup;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.LocalNode;
-import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.EtcdEndpoint;
 import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.read.ReadResult;
@@ -133,9 +133,9 @@ final class RoundObserver extends AbstractBehavior<RoundObserver.Command> {
 
     private record LookedUp(PeersScanned round, LookUps asked, GroupScanner.LookUpReply reply) implements Command {}
 
-    private record BackupRead(PeersScanned round, ReadResult<ClusterId> backup) implements Command {}
+    private record BackupRead(PeersScanned round, ReadResult<EarlierBackup> backup) implements Command {}
 
-    private record FilesReadAgain(PeersScanned round, ReadResult<ClusterId> backup, Contents files)
+    private record FilesReadAgain(PeersScanned round, ReadResult<EarlierBackup> backup, Contents files)
             implements Command {}
 
     private record FilesFailed(Observe request, Throwable failure) implements Command {}
@@ -360,7 +360,7 @@ final class RoundObserver extends AbstractBehavior<RoundObserver.Command> {
         return this;
     }
 
-    private Behavior<Command> readFilesAgain(PeersScanned round, ReadResult<ClusterId> backup) {
+    private Behavior<Command> readFilesAgain(PeersScanned round, ReadResult<EarlierBackup> backup) {
         progress.waitingFor(FirstDecisionBlocker.DISK);
         ScalingGroup group = round.draft().group();
         return onDisk(
@@ -368,7 +368,7 @@ final class RoundObserver extends AbstractBehavior<RoundObserver.Command> {
                 () -> new FilesReadAgain(round, backup, new LocalFilesReader(ports).readAfterProbes(group)));
     }
 
-    private Behavior<Command> finish(PeersScanned round, ReadResult<ClusterId> backup, Contents files) {
+    private Behavior<Command> finish(PeersScanned round, ReadResult<EarlierBackup> backup, Contents files) {
         ObservationDraft draft = round.draft();
         MonotonicTime now = ports.now();
         unlistedSince = Optional.empty();

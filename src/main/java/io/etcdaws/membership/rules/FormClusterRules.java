@@ -14,6 +14,7 @@ import io.etcdaws.membership.rules.lifecycle.JoinEligibilityRules;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.DecisionPolicy;
+import io.etcdaws.model.EarlierBackup;
 import io.etcdaws.model.GroupStability;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.ObservationText;
@@ -67,6 +68,8 @@ public record FormClusterRules(Observation observation, DecisionPolicy policy) {
      * part of a group can be more than half of it.
      */
     static final Duration WITHOUT_THE_MISSING = Duration.ofMinutes(2);
+
+    private static final int MOST_ADVISED_BACKUPS = 3;
 
     public static final String WAY_OUT_OF_FORMING =
             "on each node whose etcd waits for that cluster, stop etcd, move its member directory away, and start it again. If the nodes then wait for a member, follow the advice in their logs";
@@ -229,15 +232,20 @@ public record FormClusterRules(Observation observation, DecisionPolicy policy) {
     }
 
     /**
-     * Waits if the backup has an earlier cluster, or cannot be read. {@code --force-empty-cluster} only gives up the backup with the id of the latest
+     * Waits if the location has an earlier backup, or cannot be read. {@code --force-empty-cluster} only gives up the backup with the id of the latest
      * cluster, because a flag that was forgotten in a unit names an older cluster, or none.
      */
     private Optional<Decision> waitForEarlierBackup() {
         if (!policy.bootstrap().waitsIfBackupExists() || observation.tag().isPresent()) {
             return Optional.empty();
         }
-        return switch (observation.earlierBackup().filter(id -> !policy.givesUp(id.toString()))) {
-            case Known(var id) ->
+        return switch (observation
+                .earlierBackup()
+                .filter(it -> !policy.givesUp(it.cluster().toString()))) {
+            case Known(EarlierBackup.OfOtherGroups others) ->
+                Optional.of(awaitChoice(others))
+                        .filter(_ -> policy.bootstrap().restoreFrom().isEmpty());
+            case Known(EarlierBackup.Own(ClusterId id)) ->
                 Optional.of(awaitMember(
                         id.toString(),
                         RULE.because(
@@ -250,6 +258,30 @@ public record FormClusterRules(Observation observation, DecisionPolicy policy) {
                         "let this node read snapshot.location. If the group has never had a cluster, you can also turn bootstrap.wait-if-backup-exists off",
                         RULE.because("the group's backup may have an earlier cluster (" + why + ")")));
         };
+    }
+
+    /** Only the operator knows whether this group replaces another one, or runs beside it. */
+    private static Decision awaitChoice(EarlierBackup.OfOtherGroups others) {
+        List<String> advised =
+                others.urls().stream().limit(MOST_ADVISED_BACKUPS).toList();
+        Fix fix = Fix.NONE;
+        for (String url : advised) {
+            fix = fix.then(
+                    fix.isEmpty() ? "to go on with the data of that group, run on one node" : "or run",
+                    EtcdAwsCommand.restoreFrom(url));
+        }
+        int more = others.urls().size() - advised.size();
+        return Wait.untilSafe(
+                "an operator to choose the data of this group",
+                fix.then(
+                                "to form a new, empty cluster, and leave all backups as they are, run on one node",
+                                EtcdAwsCommand.forceEmptyCluster(
+                                        others.cluster().toString()))
+                        .at(Fix.Machine.ONE),
+                RULE.because(
+                        "this group is new, but its location has the backup of another group: "
+                                + String.join(", ", advised) + (more > 0 ? ", and " + more + " more" : ""),
+                        "the group has no tag, and bootstrap.wait-if-backup-exists is on"));
     }
 
     /**

@@ -61,6 +61,10 @@ public final class EtcdAwsCommand {
         return (replace ? " --replace" : "") + (revokeLeases ? " --revoke-leases" : "");
     }
 
+    public static ShellCommand restoreFrom(String url) {
+        return own("snapshot restore", url);
+    }
+
     public static ShellCommand replaceWithFile(String file) {
         return own("snapshot restore", file, "--replace");
     }

@@ -19,6 +19,7 @@ import io.etcdaws.backup.store.FaultyStore;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.DataDirectory;
+import io.etcdaws.model.EarlierBackup;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.etcd.ClusterId;
@@ -90,7 +91,7 @@ class SharedLocationTest {
         assertEquals(Optional.empty(), latest(of("main")));
         assertFalse(of("main").group().exists());
         assertEquals(new Absent<>(), search.read(Samples.SELF, group("main")));
-        assertEquals(new Known<>(EVENTS), search.read(Samples.SELF, group("events")));
+        assertEquals(new Known<>(new EarlierBackup.Own(EVENTS)), search.read(Samples.SELF, group("events")));
     }
 
     @ParameterizedTest

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import com.google.gson.JsonObject;
+import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.it.KeyClient;
 import io.etcdaws.it.LabGroup;
 import io.etcdaws.it.LabNode;
@@ -11,9 +12,12 @@ import io.etcdaws.it.Processes;
 import io.etcdaws.it.RecordingTest;
 import io.etcdaws.it.RestoringTest;
 import io.etcdaws.sandbox.aws.EmulatedInstance;
+import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
@@ -49,8 +53,8 @@ class EarlierGroupIT extends RecordingTest {
     }
 
     @Test
-    void aWaitingGroupGetsItsDataBackWithThePrintedRestore() {
-        LabGroup group = waitingGroup();
+    void aWaitingGroupGetsItsDataBackWithThePrintedRestore() throws IOException {
+        LabGroup group = waitingGroup(Optional.empty());
         LabNode node = group.node(1);
 
         String status = node.run("status").stdout();
@@ -63,25 +67,60 @@ class EarlierGroupIT extends RecordingTest {
     }
 
     @Test
-    void aWaitingGroupFormsAnEmptyClusterWithThePrintedCommandOnOneNode() {
-        LabGroup group = waitingGroup();
-        LabNode node = group.node(1);
+    void aWaitingGroupFormsAnEmptyClusterWithThePrintedCommandOnOneNode() throws IOException {
+        LabGroup group = waitingGroup(Optional.empty());
 
+        runPrintedOnce(group.node(1));
+
+        awaitInService(group);
+        assertEquals("", etcdctl(group.node(2), "get k"));
+    }
+
+    private static void runPrintedOnce(LabNode node) {
         String doctor = node.run("doctor").stdout();
-
         String command = doctor.lines()
                 .map(String::strip)
                 .filter(it -> it.startsWith("etcd-aws --once"))
                 .findFirst()
                 .orElseThrow(() -> new AssertionError(doctor));
         node.run(command.substring("etcd-aws ".length()).split(" ", -1)).succeeded();
+    }
+
+    @Test
+    void aGroupWithANewNameGetsTheDataOfTheOldOneWithThePrintedRestore() throws IOException {
+        LabGroup group = waitingGroup(Optional.of("old-name"));
+        LabNode node = group.node(1);
+
+        String status = node.run("status").stdout();
+
+        assertSays(status, "the backup of another group", "/old-name", "--force-empty-cluster");
+        node.run(RestoringTest.adviceIn(status, "--yes")).succeeded();
+
+        awaitInService(group);
+        assertEquals("k\nold\n", etcdctl(group.node(2), "get k"));
+    }
+
+    @Test
+    void aSecondClusterFormsWithThePrintedCommandAndLeavesTheOtherBackupAlone() throws IOException {
+        LabGroup group = waitingGroup(Optional.of("neighbor"));
+        SnapshotStore location = store(group).group().store();
+        List<String> before = location.list("neighbor/");
+
+        runPrintedOnce(group.node(1));
 
         awaitInService(group);
         assertEquals("", etcdctl(group.node(2), "get k"));
+        group.node(2).run("snapshot", "save").succeeded();
+        group.node(2).run("snapshot", "prune").succeeded();
+        assertEquals(before, location.list("neighbor/"));
     }
 
-    /** Its first node has formed a cluster with the same settings, and is gone. Two new nodes wait at the launch hook. */
-    private LabGroup waitingGroup() {
+    /**
+     * Its first node has formed a cluster with the same settings, and is gone. Two new nodes wait at the launch hook.
+     *
+     * @param oldName the name that the group of the first node has had, if it was another one
+     */
+    private LabGroup waitingGroup(Optional<String> oldName) throws IOException {
         LabGroup group = groupOf(1);
         LabNode old = backedUp(group.node(0));
         old.decideAndStartEtcd();
@@ -89,6 +128,10 @@ class EarlierGroupIT extends RecordingTest {
         etcdctl(old, "put k old");
         old.run("snapshot", "save").succeeded();
         old.terminate();
+        if (oldName.isPresent()) {
+            Path location = directory.resolve("store");
+            Files.move(location.resolve(group.name()), location.resolve(oldName.get()));
+        }
         group.cloud().tag("etcd-aws:cluster-id", "");
 
         group.cloud().setHooks(true);

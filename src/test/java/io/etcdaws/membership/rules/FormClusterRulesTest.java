@@ -86,6 +86,18 @@ class FormClusterRulesTest {
         assertEquals(usual, scene.set("wait-if-backup-exists", "true").decide());
     }
 
+    @ParameterizedTest
+    @CsvSource({"force-empty-cluster, c1, true", "wait-if-backup-exists, false, true", "force-empty-cluster, c2, false"
+    })
+    void aSecondClusterFormsBesideAnotherGroupsBackupIfItSaysThatItIsNew(String setting, String value, boolean forms) {
+        Scene scene =
+                Scene.of("a").nodes("a not-serving").set("other-backup", "c1").set("wait-if-backup-exists", "true");
+
+        Decision decision = scene.set(setting, value).decide();
+
+        assertEquals(forms, !(decision instanceof Decision.Wait), decision::toString);
+    }
+
     @Test
     void itsOwnBackupDoesNotHoldBackANodeWhoseDataIsHidden() {
         Scene scene = Scene.of("a")

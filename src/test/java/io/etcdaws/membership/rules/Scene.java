@@ -14,6 +14,7 @@ import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.DecisionPolicy.JoinAs;
 import io.etcdaws.model.DecisionPolicy.Periodic;
 import io.etcdaws.model.DecisionPolicy.Role;
+import io.etcdaws.model.EarlierBackup;
 import io.etcdaws.model.GroupStability;
 import io.etcdaws.model.LastSnapshotState;
 import io.etcdaws.model.MemberRecord;
@@ -98,7 +99,7 @@ public final class Scene {
     private JoinAs joinAs = JoinAs.AUTO;
     private Optional<String> givenUp = Optional.empty();
     private boolean waitsIfBackupExists = false;
-    private ReadResult<ClusterId> backup = EarlierBackupSource.NOT_READ;
+    private ReadResult<EarlierBackup> backup = EarlierBackupSource.NOT_READ;
     private boolean periodic = false;
     private boolean settled = false;
     private Optional<TerminationNotice> notice = Optional.empty();
@@ -151,7 +152,13 @@ public final class Scene {
             case "join-as" -> joinAs = Lines.choice(JoinAs.class, value);
             case "force-empty-cluster" -> givenUp = Optional.of(value);
             case "wait-if-backup-exists" -> waitsIfBackupExists = Boolean.parseBoolean(value);
-            case "backup" -> backup = value.equals("none") ? new Absent<>() : new Known<>(ClusterId.parseHex(value));
+            case "backup" ->
+                backup = value.equals("none")
+                        ? new Absent<>()
+                        : new Known<>(new EarlierBackup.Own(ClusterId.parseHex(value)));
+            case "other-backup" ->
+                backup = new Known<>(
+                        new EarlierBackup.OfOtherGroups(ClusterId.parseHex(value), List.of("s3://backups/old")));
             case "notice" -> notice(Lines.choice(TerminationNotice.Kind.class, value));
             case "noticed-for" -> noticedAt = Lines.ago(value);
             case "transferred" -> transferred = Boolean.parseBoolean(value);

@@ -5,6 +5,7 @@ import io.etcdaws.model.ClusterFinder;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.DecisionPolicy;
+import io.etcdaws.model.EarlierBackup;
 import io.etcdaws.model.FoundClusters;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
@@ -24,6 +25,7 @@ import java.util.Optional;
  */
 public final class LaunchHookHeartbeatRules {
     private static final String RESTORING = "a restore has not finished";
+    private static final String MAY_NEED_RESTORE = "the group's cluster is down, and may need a restore";
 
     private LaunchHookHeartbeatRules() {}
 
@@ -40,11 +42,15 @@ public final class LaunchHookHeartbeatRules {
             return Optional.empty();
         }
         if (hasHadCluster(found, seen)) {
-            return Optional.of("the group's cluster is down, and may need a restore");
+            return Optional.of(MAY_NEED_RESTORE);
         }
-        return policy.bootstrap().restoreFrom().isPresent() && seen.tag().isEmpty()
-                ? Optional.of("the group needs its first restore")
-                : Optional.empty();
+        if (policy.bootstrap().restoreFrom().isPresent() && seen.tag().isEmpty()) {
+            return Optional.of("the group needs its first restore");
+        }
+        return seen.earlierBackup().ifKnown().map(backup -> switch (backup) {
+            case EarlierBackup.Own _ -> MAY_NEED_RESTORE;
+            case EarlierBackup.OfOtherGroups _ -> "the group may need the backup of another group";
+        });
     }
 
     /**
@@ -76,7 +82,6 @@ public final class LaunchHookHeartbeatRules {
     private static boolean hasHadCluster(FoundClusters found, Observation seen) {
         return seen.tag().filter(tag -> !tag.forming()).isPresent()
                 || !found.ids().isEmpty()
-                || seen.earlierBackup().ifKnown().isPresent()
                 || seen.history().clusterSeen().isPresent();
     }
 
