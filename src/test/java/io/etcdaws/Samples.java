@@ -51,6 +51,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.zip.CRC32C;
 
 /** Sample values for tests. Member n is at 10.0.0.n, on instance i-0000000a, b, c and so on; this node is the first. */
 public final class Samples {
@@ -251,7 +252,19 @@ public final class Samples {
                 .parseHex("040000000000008408041000000000001e0000000000008208011085d4c083051a14088dd1b79cf1d8e2d96910"
                         + "d9e1bef099bebae33100000e00000000000082080510e3b69ffc051a0408001000");
         log[51] ^= (byte) number;
+        CRC32C crc = new CRC32C();
+        crc.update(log, 34, 20);
+        putChecksum(crc, log, 27);
+        crc.update(log, 74, 4);
+        putChecksum(crc, log, 67);
         return log;
+    }
+
+    /** Writes a varint of five bytes. */
+    private static void putChecksum(CRC32C crc, byte[] log, int offset) {
+        for (int part = 0; part < 5; part++) {
+            log[offset + part] = (byte) (((crc.getValue() >>> (7 * part)) & 0x7f) | (part < 4 ? 0x80 : 0));
+        }
     }
 
     private static String name(int number) {

@@ -102,7 +102,10 @@ abstract class RestoreFixture {
             Files.write(data.resolve("member/snap/db"), Arrays.copyOf(withChecksum, withChecksum.length - 32));
         }
         Files.createDirectories(data.resolve("member/wal"));
-        Files.write(data.resolve("member/wal/0000000000000000-0000000000000000.wal"), Samples.writeAheadLog(1));
+        // etcd reserves room after the last record.
+        Files.write(
+                data.resolve("member/wal/0000000000000000-0000000000000000.wal"),
+                Arrays.copyOf(Samples.writeAheadLog(1), 512));
         fake = new FakePorts(data);
         // A test may begin again with a new node.
         endClocks.run();

@@ -178,6 +178,10 @@ public final class SmallBucket implements AutoCloseable {
                     .map(it -> (it + "=").split("=", 3))
                     .collect(Collectors.toMap(it -> it[0], it -> it[1]));
             String name = target.getPath().replaceFirst("^/bucket/?", "");
+            if (exchange.getRequestMethod().equals("HEAD")) {
+                exchange.sendResponseHeaders(files.containsKey(name) ? 200 : 404, -1);
+                return;
+            }
             Answer answer = fault.apply(request)
                     .orElseGet(
                             () -> name.isEmpty() ? list(query) : read(name, query.containsKey("versionId"), exchange));
