@@ -149,11 +149,14 @@ public record SnapshotProvenance(
      * From when on such a snapshot of a member that differs is suspect.
      *
      * @param remembered when it last agreed. A process that has just started does not know that, but the snapshots do. It is too late if
-     *     the store's clock has jumped since, so it does not clear a snapshot that nobody has confirmed
+     *     the store's clock has jumped since, so it does not clear a snapshot that nobody has confirmed. Neither does the time in a suspect snapshot
      */
     public Instant suspectFrom(Optional<Instant> remembered, List<SnapshotProvenance> ofItsSnapshots) {
         Optional<Instant> confirmed = whyUnconfirmed().isEmpty() ? remembered : Optional.empty();
-        return Stream.concat(confirmed.stream(), ofItsSnapshots.stream().flatMap(it -> it.agreedAt.stream()))
+        Stream<Instant> stored = ofItsSnapshots.stream()
+                .filter(it -> whyUnconfirmed().isEmpty() || !it.suspect)
+                .flatMap(it -> it.agreedAt.stream());
+        return Stream.concat(confirmed.stream(), stored)
                 .max(Instant::compareTo)
                 .map(last -> last.minus(INACCURACY))
                 .orElse(Instant.MIN);
