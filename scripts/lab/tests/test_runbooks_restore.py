@@ -82,5 +82,5 @@ class RestoreTest(unittest.TestCase):
             node.run("sh", "-ec", "systemctl stop etcd; rm -r /var/lib/etcd/member; mv /root/volume /var/lib/etcd/member; systemctl --no-block start etcd")
             await_message(node, "rolled back")
             self.assertFalse(cluster.is_healthy(node))
-            cluster.run_block(node, block("A volume was rolled back", "etcd-peers.entry"))
+            cluster.run_block(node, "exec <<<yes\n" + block("A volume was rolled back", "restore latest"))
             self.assert_recovered(cluster, "hello")

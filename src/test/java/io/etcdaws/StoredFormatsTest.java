@@ -19,6 +19,7 @@ import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.ClusterTag.PendingRestore;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.DataOwnerNote;
+import io.etcdaws.model.GroupRecord;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.MemberId;
@@ -303,7 +304,7 @@ class StoredFormatsTest {
     void readsAPauseWithItsConfirmationAndWritesTheSameText(Release release, Instant from, Instant until, String seenBy)
             throws IOException {
         Map<String, String> tags = tags(release, "paused.txt");
-        OperatorPause pause = OperatorPause.in(tags).orElseThrow();
+        OperatorPause pause = GroupRecord.in(tags).pause().orElseThrow();
 
         assertEquals(new OperatorPause(from, until, "root@i-00000001", "moving the disks", words(seenBy)), pause);
         assertTrue(pause.isConfirmedBy(FIRST));
@@ -314,7 +315,7 @@ class StoredFormatsTest {
     @EachRelease(since = "0.2.0")
     void readsTheEndOfAPauseAndWritesTheSameText(Release release) throws IOException {
         Map<String, String> tags = tags(release, "resumed.txt");
-        OperatorPause pause = OperatorPause.in(tags).orElseThrow();
+        OperatorPause pause = GroupRecord.in(tags).pause().orElseThrow();
 
         assertTrue(pause.isResume());
         assertEquals(tags.get(OperatorPause.TAG), pause.tag());

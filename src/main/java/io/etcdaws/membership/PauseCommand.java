@@ -2,6 +2,7 @@ package io.etcdaws.membership;
 
 import io.etcdaws.membership.rules.advice.UnfinishedRestore;
 import io.etcdaws.model.ObservationText;
+import io.etcdaws.model.RecordChange;
 import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.advice.Fix;
@@ -93,8 +94,8 @@ public final class PauseCommand implements MutatingCommand<PausePlan> {
     public CommandReport apply(PausePlan plan, CommandSession session) throws CommandFailedException {
         OperatorPause pause = plan.pause();
         // Comes first, so that a missing permission for either tag leaves the group as it is.
-        plan.setTag(OperatorPause.CONFIRMATION_TAG, pause.from().toString(), session);
-        plan.setTag(OperatorPause.TAG, pause.tag(), session);
+        plan.write(RecordChange.unconfirmed(pause), session);
+        plan.write(RecordChange.of(pause), session);
         session.say(pause.describe() + "; waiting for the next round of each node");
         Duration round = session.settings().reconcile().interval();
         Duration timeout = session.invocation()
@@ -144,7 +145,8 @@ public final class PauseCommand implements MutatingCommand<PausePlan> {
                 .toList());
         while (!missing.isEmpty() && retry.pause()) {
             ScalingGroup group = ClusterAccess.of(session).observe().group();
-            group.lastPause()
+            group.record()
+                    .pause()
                     .filter(it -> it.tag().equals(plan.pause().tag()))
                     .ifPresent(it -> missing.removeIf(it::isConfirmedBy));
         }

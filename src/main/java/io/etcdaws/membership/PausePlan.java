@@ -1,6 +1,7 @@
 package io.etcdaws.membership;
 
 import io.etcdaws.model.Observation;
+import io.etcdaws.model.RecordChange;
 import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.check.Finding;
@@ -31,10 +32,10 @@ public record PausePlan(OperatorPause pause, Observation seen) {
         return new PausePlan(new OperatorPause(now, now.plusSeconds(length.toSeconds()), by, reason, List.of()), seen);
     }
 
-    public void setTag(String key, String value, CommandSession session) throws CommandFailedException {
+    public void write(RecordChange change, CommandSession session) throws CommandFailedException {
         try {
             ClusterAccess.of(session)
-                    .callAws(aws -> aws.setTag(seen.self(), seen.group().name(), key, value));
+                    .callAws(aws -> aws.write(seen.self(), seen.group().name(), change));
         } catch (CommandFailedException e) {
             boolean denied =
                     e.getCause() instanceof AwsCallException cause && cause.kind() == AwsCallException.Kind.DENIED;

@@ -1,5 +1,6 @@
 package io.etcdaws.membership;
 
+import io.etcdaws.model.RecordChange;
 import io.etcdaws.model.tag.OperatorPause;
 import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.cli.CommandReport;
@@ -34,7 +35,7 @@ public final class ResumeCommand implements MutatingCommand<PausePlan> {
     /** Ends the pause, even if this node does not see one because of a wrong clock or an old answer of AWS. */
     @Override
     public CommandReport apply(PausePlan plan, CommandSession session) throws CommandFailedException {
-        plan.setTag(OperatorPause.TAG, plan.pause().tag(), session);
+        plan.write(RecordChange.of(plan.pause()), session);
         return report("ended the pause: ", plan);
     }
 

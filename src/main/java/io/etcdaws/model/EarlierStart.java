@@ -27,7 +27,7 @@ public record EarlierStart(
             new EarlierStart(Optional.empty(), Set.of(), false, false, Optional.empty(), Optional.empty());
 
     /**
-     * This node was let form a cluster.
+     * This node was let start a voter for the first time.
      *
      * @param untouched whether the data directory shows no sign that etcd has become a member since
      * @param recent whether that was less than {@link #RECENT} ago

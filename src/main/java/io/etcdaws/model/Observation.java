@@ -54,6 +54,7 @@ public record Observation(
     public Observation {
         // The copy keeps the order, so that a test can show that no decision depends on it.
         peers = Collections.unmodifiableMap(new LinkedHashMap<>(peers));
+        files = files.judgedBy(group.record());
     }
 
     public DataDirectory dataDirectory() {

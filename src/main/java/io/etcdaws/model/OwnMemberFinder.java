@@ -58,12 +58,6 @@ public final class OwnMemberFinder {
         return matchesNameOrAddress(member, observation) || (!member.started() && isHere(member, observation));
     }
 
-    /** Whether a note outside the data shows that the member has run on this node, whatever the list says. */
-    public static boolean hasRunHere(Member member, ClusterView view, Observation observation) {
-        DataDirectory.Identity identity = new DataDirectory.Identity(member.id(), view.id());
-        return observation.dataDirectory().examination().notes().lastMember().equals(Optional.of(identity));
-    }
-
     /** Whether one of the member's peer URLs leads to this node. */
     public static boolean isHere(Member member, Observation observation) {
         LocalNode self = observation.self();

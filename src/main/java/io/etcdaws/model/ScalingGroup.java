@@ -7,11 +7,7 @@ import io.etcdaws.model.aws.ScalingProcess;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.Member;
-import io.etcdaws.model.tag.BackupLocationsTag;
-import io.etcdaws.model.tag.FoundersTag;
-import io.etcdaws.model.tag.OperatorPause;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -22,47 +18,15 @@ import java.util.stream.Collectors;
  * An auto scaling group with all its instances, sorted by id.
  *
  * @param desiredCapacity in the group's own unit; see {@link #desiredInstances}
- * @param writtenTag as the group has it; most rules use {@link #clusterTag}
  * @param weights how much each instance counts toward the desired capacity; 1 if it is missing
- * @param lastPause it may be over; see {@link Observation#pause}
  */
 public record ScalingGroup(
         String name,
         int desiredCapacity,
         List<Instance> instances,
-        Optional<ClusterTag> writtenTag,
+        GroupRecord record,
         Map<InstanceId, Integer> weights,
-        Optional<OperatorPause> lastPause,
-        BackupLocationsTag backups,
-        FoundersTag founders,
-        TagKeys tagKeys,
         Set<ScalingProcess> suspended) {
-    /**
-     * Tells apart the clusters that share a group. Each has a tag with its own key.
-     *
-     * @param own this node's {@code group.cluster-tag}
-     * @param others the group's other tags that name a cluster by its id, by their keys
-     */
-    public record TagKeys(String own, Map<String, ClusterTag> others) {
-        /** A group with one cluster, and the default key. */
-        public static final TagKeys DEFAULT = new TagKeys("etcd-aws:cluster-id", Map.of());
-
-        public TagKeys {
-            others = Map.copyOf(others);
-        }
-
-        public static TagKeys in(Map<String, String> tags, String own) {
-            Map<String, ClusterTag> others = new HashMap<>();
-            tags.forEach((key, value) -> {
-                ClusterTag tag = ClusterTag.parse(value);
-                if (!key.equals(own) && tag.hasId()) {
-                    others.put(key, tag);
-                }
-            });
-            return new TagKeys(own, others);
-        }
-    }
-
     public ScalingGroup {
         instances =
                 instances.stream().sorted(Comparator.comparing(Instance::id)).toList();
@@ -72,41 +36,20 @@ public record ScalingGroup(
 
     /** A group with one cluster, whose desired capacity counts instances. */
     public ScalingGroup(String name, int desiredCapacity, List<Instance> instances, Optional<ClusterTag> clusterTag) {
-        this(
-                name,
-                desiredCapacity,
-                instances,
-                clusterTag,
-                Map.of(),
-                Optional.empty(),
-                BackupLocationsTag.NONE,
-                FoundersTag.NONE,
-                TagKeys.DEFAULT,
-                Set.of());
+        this(name, desiredCapacity, instances, GroupRecord.in(Map.of()).with(clusterTag), Map.of(), Set.of());
     }
 
     /** Returns the tag that names the group's cluster. The announcement of a first cluster names none, see {@link ClusterTag#ofFounders}. */
     public Optional<ClusterTag> clusterTag() {
-        return writtenTag.filter(tag -> !tag.namesOnlyFounders());
+        return record.cluster().filter(tag -> !tag.namesOnlyFounders());
     }
 
     public ScalingGroup withInstances(List<Instance> others) {
-        return new ScalingGroup(
-                name, desiredCapacity, others, writtenTag, weights, lastPause, backups, founders, tagKeys, suspended);
+        return new ScalingGroup(name, desiredCapacity, others, record, weights, suspended);
     }
 
     ScalingGroup withTag(ClusterTag other) {
-        return new ScalingGroup(
-                name,
-                desiredCapacity,
-                instances,
-                Optional.of(other),
-                weights,
-                lastPause,
-                backups,
-                founders,
-                tagKeys,
-                suspended);
+        return new ScalingGroup(name, desiredCapacity, instances, record.with(Optional.of(other)), weights, suspended);
     }
 
     /**

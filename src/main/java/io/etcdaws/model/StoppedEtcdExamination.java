@@ -6,6 +6,7 @@ import io.etcdaws.model.etcd.MemberId;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 
 /**
@@ -17,6 +18,7 @@ import java.util.Set;
  * @param shortLog see {@link StoppedMemberData#hasShortLog}
  * @param rolledBackFrom see {@link StoppedMemberData#rolledBackFrom}
  * @param trial the latest, if etcd has failed with this data
+ * @param logged the last entry in the write-ahead log; empty if etcd runs, or the log was not read
  */
 public record StoppedEtcdExamination(
         Optional<Flaw> flaw,
@@ -25,7 +27,8 @@ public record StoppedEtcdExamination(
         boolean shortLog,
         Optional<StoppedMemberData.Noted> rolledBackFrom,
         Optional<TrialStartResult> trial,
-        Notes notes) {
+        Notes notes,
+        OptionalLong logged) {
     public static final Duration REBUILDS_COUNT_FOR = Duration.ofDays(7);
 
     /** Longer than an answer of AWS is taken to lag. */
@@ -39,7 +42,8 @@ public record StoppedEtcdExamination(
             false,
             Optional.empty(),
             Optional.empty(),
-            new Notes(0, false, Optional.empty(), false));
+            new Notes(0, false, Optional.empty(), false),
+            OptionalLong.empty());
 
     /**
      * What the notes beside the peers file say. They outlive etcd's data.
@@ -108,6 +112,43 @@ public record StoppedEtcdExamination(
     /** These findings with another proof, unless they have one. */
     public StoppedEtcdExamination orElse(Optional<Flaw> other) {
         return new StoppedEtcdExamination(
-                flaw.or(() -> other), etcdError, freeSpace, shortLog, rolledBackFrom, trial, notes);
+                flaw.or(() -> other), etcdError, freeSpace, shortLog, rolledBackFrom, trial, notes, logged);
+    }
+
+    /** Returns the findings about data of which only the end of the log was read. */
+    public static StoppedEtcdExamination ofLog(long logged) {
+        return new StoppedEtcdExamination(
+                NONE.flaw,
+                NONE.etcdError,
+                NONE.freeSpace,
+                false,
+                NONE.rolledBackFrom,
+                NONE.trial,
+                NONE.notes,
+                OptionalLong.of(logged));
+    }
+
+    /** Returns these findings if the member is known to have applied this entry. The notes on its own disks may have gone back with its data. */
+    StoppedEtcdExamination knowing(Identity of, long entry) {
+        boolean isProvenShort = shortLog
+                && rolledBackFrom.flatMap(StoppedMemberData.Noted::doubt).isEmpty();
+        if (isProvenShort || logged.orElse(entry) >= entry) {
+            return this;
+        }
+        Flaw found = new Flaw(
+                Flaw.Kind.SHORT_LOG,
+                of,
+                List.of("the write-ahead log ends at entry " + logged.getAsLong()
+                        + ", but the group's tags say that this member had entry " + entry
+                        + " before, so its volume may have been rolled back"));
+        return new StoppedEtcdExamination(
+                flaw.filter(it -> it.kind() != Flaw.Kind.SHORT_LOG).or(() -> Optional.of(found)),
+                etcdError,
+                freeSpace,
+                true,
+                Optional.of(new StoppedMemberData.Noted(entry, Optional.empty())),
+                trial,
+                notes,
+                logged);
     }
 }

@@ -15,11 +15,11 @@ import java.util.Optional;
 public record StoppedMemberData(
         Identity of, long logged, long applied, String clusterVersion, boolean mayLackMount, Optional<Noted> noted) {
     /**
-     * An entry that the member has applied, and the file that says so.
+     * An entry that the member has applied.
      *
      * @param doubt why the entry proves nothing: the data is not known to be on the noted volume, or the file cannot be read
      */
-    public record Noted(long entry, Optional<String> doubt, String file) {}
+    public record Noted(long entry, Optional<String> doubt) {}
 
     /** A power failure can leave that on a sound member, from etcd 3.6 on. A log that has lost acknowledged entries looks the same. */
     public boolean hasShortLog() {
@@ -32,7 +32,7 @@ public record StoppedMemberData(
      */
     public Optional<Noted> rolledBackFrom() {
         return noted.filter(it -> applied <= logged && (it.entry > logged || it.doubt.isPresent()))
-                .map(it -> it.entry > logged ? new Noted(it.entry, Optional.empty(), it.file) : it);
+                .map(it -> it.entry > logged ? new Noted(it.entry, Optional.empty()) : it);
     }
 
     public StoppedMemberData with(Optional<Noted> note) {

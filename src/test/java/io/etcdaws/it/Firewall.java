@@ -95,6 +95,12 @@ public final class Firewall {
         drop(node, List.of(inbound(node) + " -p tcp --dport 2380"));
     }
 
+    /** Like {@link Cut#INBOUND}, but the other nodes still reach the peer port. */
+    public static synchronized void closeClientPort(LabNode node) {
+        heal(node);
+        drop(node, List.of(inbound(node) + " -p tcp --dport 2379"));
+    }
+
     /** Matches the packets to the node, except from itself and from the harness. */
     private static String inbound(LabNode node) {
         return "-d " + node.address() + " -m owner ! --gid-owner " + groupId(node) + " -m owner ! --gid-owner 0";

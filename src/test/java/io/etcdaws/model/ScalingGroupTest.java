@@ -5,13 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.etcdaws.membership.rules.Lines;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
-import io.etcdaws.model.tag.BackupLocationsTag;
-import io.etcdaws.model.tag.FoundersTag;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -46,17 +43,7 @@ class ScalingGroupTest {
             all.add(instance);
             weights.put(instance.id(), Math.abs(Integer.parseInt(weight)));
         }
-        ScalingGroup group = new ScalingGroup(
-                "etcd",
-                capacity,
-                all,
-                Optional.empty(),
-                weights,
-                Optional.empty(),
-                BackupLocationsTag.NONE,
-                FoundersTag.NONE,
-                ScalingGroup.TagKeys.DEFAULT,
-                Set.of());
+        ScalingGroup group = new ScalingGroup("etcd", capacity, all, GroupRecord.in(Map.of()), weights, Set.of());
 
         assertEquals(instances, group.desiredInstances());
         assertEquals(forOneMore, group.capacityForOneMore());

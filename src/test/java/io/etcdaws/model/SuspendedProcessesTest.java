@@ -5,11 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.etcdaws.membership.rules.Lines;
 import io.etcdaws.model.aws.ScalingProcess;
-import io.etcdaws.model.tag.BackupLocationsTag;
-import io.etcdaws.model.tag.FoundersTag;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -36,12 +33,8 @@ class SuspendedProcessesTest {
                 "etcd",
                 desired,
                 Stream.of("a", "b", "c " + third).map(Lines::instance).toList(),
-                Optional.empty(),
+                GroupRecord.in(Map.of()),
                 Map.of(),
-                Optional.empty(),
-                BackupLocationsTag.NONE,
-                FoundersTag.NONE,
-                ScalingGroup.TagKeys.DEFAULT,
                 Stream.of(suspended.split(" ", -1))
                         .flatMap(it -> ScalingProcess.named(it).stream())
                         .collect(toSet()));

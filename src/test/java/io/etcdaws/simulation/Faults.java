@@ -244,6 +244,7 @@ final class Faults {
                 new StartFaults(world).applyToGroup(step, machine, machines);
             case ROLL_BACK_NEEDED_DISK,
                     ROLL_BACK_ONLY_VOLUME,
+                    ROLL_BACK_ALL_FILES,
                     LOSE_LOG_END,
                     LOG_WRITE_HANGS,
                     BREAK_SETUP,

@@ -25,6 +25,9 @@ public record StartFaults(Simulation world) {
     /** In milliseconds: long enough for a client's write. */
     private static final long MINORITY_DOWN = 9_000;
 
+    /** In milliseconds: longer than the time between two rounds. */
+    private static final long UNTIL_STOP_IS_SEEN = 40_000;
+
     void apply(Step step, SimulatedInstance machine) {
         SimulatedEtcd process = machine.etcd;
         if (process == null || !process.serves()) {
@@ -49,6 +52,7 @@ public record StartFaults(Simulation world) {
                     world.diskFaults.rollBack(machine, earlier);
                 });
             }
+            case ROLL_BACK_ALL_FILES -> putFilesBack(process, millis);
             case LOG_WRITE_HANGS ->
                 world.etcd.liveLeader(process).ifPresent(leader -> hangLogWrite(process, leader, odd));
             case MOVE_DATA_AWAY -> moveDataAway(process, odd, millis);
@@ -121,10 +125,7 @@ public record StartFaults(Simulation world) {
                 .filter(it -> it != process && it.machine.inGroup)
                 .toList();
         List<SimulatedEtcd> behind = others.subList(0, all ? others.size() / 2 : 0);
-        for (SimulatedEtcd other : behind) {
-            disable(other.machine, MINORITY_DOWN);
-            stop(other);
-        }
+        behind.forEach(other -> stopFor(other, MINORITY_DOWN));
         world.time.after(MINORITY_DOWN, () -> {
             if (world.quiet || process.machine.etcd != process || kept.equals(process.disk.committed)) {
                 return;
@@ -161,6 +162,31 @@ public record StartFaults(Simulation world) {
         disk.acknowledgedApplied = acknowledged;
         disk.last = last;
         disk.committed = last;
+    }
+
+    /** A minority misses some writes. Then the others stop, and periodic mode has the time to see that. */
+    private void putFilesBack(SimulatedEtcd process, long millis) {
+        SimulatedInstance machine = process.machine;
+        DataDisk earlier = process.disk.copy();
+        var noted = machine.notedEntry;
+        List<SimulatedEtcd> others =
+                world.etcd.processes().stream().filter(it -> it != process).toList();
+        List<SimulatedEtcd> behind = others.subList(0, others.size() / 2);
+        behind.forEach(other -> stopFor(other, MINORITY_DOWN + UNTIL_STOP_IS_SEEN));
+        world.time.after(MINORITY_DOWN, () -> {
+            others.stream().skip(behind.size()).forEach(other -> stopFor(other, UNTIL_STOP_IS_SEEN + millis));
+            stopFor(process, UNTIL_STOP_IS_SEEN + 1_000);
+        });
+        world.time.after(MINORITY_DOWN + UNTIL_STOP_IS_SEEN, () -> {
+            world.reboot(machine);
+            machine.notedEntry = noted;
+            world.diskFaults.rollBack(machine, earlier);
+        });
+    }
+
+    private void stopFor(SimulatedEtcd process, long millis) {
+        disable(process.machine, millis);
+        stop(process);
     }
 
     private void cutPower(SimulatedEtcd process, boolean all) {

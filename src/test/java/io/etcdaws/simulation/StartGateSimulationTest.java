@@ -97,6 +97,14 @@ class StartGateSimulationTest {
     }
 
     @Test
+    void filesThatAreAllPutBackWaitForTheOthers() {
+        assertNoExcuse(KeptSchedule.of(1, 3, Version.V3_5, 160_000)
+                .at(60_000, Kind.ROLL_BACK_ALL_FILES, 1, 30)
+                .assertAlwaysReaches(
+                        3, "is rolled back", "the group's tags say that this member had entry", "converged"));
+    }
+
+    @Test
     void refusedDataStaysDownWhileTheOthersReboot() {
         List<String> lines = KeptSchedule.of(1, 3, Version.V3_5, 120_000)
                 .at(40_000, Kind.RESTORE_BY_HAND, 1, 1)

@@ -296,6 +296,8 @@ public record Step(long at, Kind kind, int who, int amount) {
         REBOOT_OTHERS,
         /** Like {@link #ROLL_BACK_NEEDED_DISK}, but the machine gets a new volume from a snapshot, with the program's notes of that time. */
         ROLL_BACK_ONLY_VOLUME,
+        /** Like {@link #ROLL_BACK_NEEDED_DISK}, but etcd is stopped first, and the program's notes go back with the data on the same volume. */
+        ROLL_BACK_ALL_FILES,
         /** The log grows by that many thousand entries. Then the clients stop for good. */
         STOP_CLIENTS,
         /** The machine loses its peers file. */

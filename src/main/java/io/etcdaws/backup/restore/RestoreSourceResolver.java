@@ -102,18 +102,20 @@ final class RestoreSourceResolver {
                     consent.again().with(RestoreOption.ACCEPT_LOSS, needsToAcceptSilence(consent, seen)));
         }
         RestoreSourceLoader loader = open(until, consent, placesOf(backup, nodes));
-        loader.add(seen
-                .group()
-                .backups()
-                .otherThan(ports.stores().configuredLocation().map(URI::toString))
-                .stream()
-                .map(it -> new InventoryEntry.OtherLocation(
-                        it,
-                        Optional.of(it.location() + "/"
-                                        + GroupBackupLocation.directoryNameOf(
-                                                seen.group().name()))
-                                .filter(_ -> it.isWhole())))
-                .toList());
+        loader.add(
+                seen
+                        .group()
+                        .record()
+                        .backups()
+                        .otherThan(ports.stores().configuredLocation().map(URI::toString))
+                        .stream()
+                        .map(it -> new InventoryEntry.OtherLocation(
+                                it,
+                                Optional.of(it.location() + "/"
+                                                + GroupBackupLocation.directoryNameOf(
+                                                        seen.group().name()))
+                                        .filter(_ -> it.isWhole())))
+                        .toList());
         if (loader.backup().isPresent() && !seen.clusters().serves()) {
             loader.backup().get().backup().absentChanges().ifPresent(ports.operator()::warn);
         }

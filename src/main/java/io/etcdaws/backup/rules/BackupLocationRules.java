@@ -24,7 +24,7 @@ public final class BackupLocationRules {
                 && seen.tag()
                         .filter(tag -> tag.names(own.cluster()) && tag.restore().isEmpty())
                         .isPresent();
-        BackupLocationsTag present = seen.group().backups();
+        BackupLocationsTag present = seen.group().record().backups();
         return Optional.of(present.with(
                         seen.self().id(),
                         location,
@@ -35,7 +35,7 @@ public final class BackupLocationRules {
 
     /** Returns the problem of a group whose nodes use several locations, or empty if they use one. */
     public static Optional<Problem> disagreement(ScalingGroup group) {
-        List<BackupLocationsTag.Entry> entries = group.backups().entries();
+        List<BackupLocationsTag.Entry> entries = group.record().backups().entries();
         if (entries.size() < 2) {
             return Optional.empty();
         }

@@ -2,6 +2,7 @@ package io.etcdaws.backup.rules;
 
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.ClusterView;
+import io.etcdaws.model.GroupRecord;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.advice.Fix;
@@ -20,10 +21,10 @@ import java.util.stream.Stream;
  * @param tag the group's tag with the own key
  * @param running the clusters on this node's ports and in its data directory
  */
-public record BackupOwnershipRules(ScalingGroup.TagKeys keys, Optional<ClusterTag> tag, Set<ClusterId> running) {
+public record BackupOwnershipRules(GroupRecord.TagKeys keys, Optional<ClusterTag> tag, Set<ClusterId> running) {
     public static BackupOwnershipRules of(Observation seen) {
         return new BackupOwnershipRules(
-                seen.group().tagKeys(),
+                seen.group().record().keys(),
                 seen.tag(),
                 Stream.concat(
                                 seen.clusters().view().map(ClusterView::id).stream(),
@@ -32,12 +33,12 @@ public record BackupOwnershipRules(ScalingGroup.TagKeys keys, Optional<ClusterTa
     }
 
     public static BackupOwnershipRules of(ScalingGroup group) {
-        return new BackupOwnershipRules(group.tagKeys(), group.clusterTag(), Set.of());
+        return new BackupOwnershipRules(group.record().keys(), group.clusterTag(), Set.of());
     }
 
     /** For a backup that is read without its group. */
     public static BackupOwnershipRules withKey(String key) {
-        return new BackupOwnershipRules(new ScalingGroup.TagKeys(key, Map.of()), Optional.empty(), Set.of());
+        return new BackupOwnershipRules(new GroupRecord.TagKeys(key, Map.of()), Optional.empty(), Set.of());
     }
 
     /**

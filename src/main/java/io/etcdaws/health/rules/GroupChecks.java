@@ -41,7 +41,7 @@ record GroupChecks(HealthCheckInput input, ScalingGroup group, Facts facts, Find
                                     .passForCommand(
                                             HealthCheckName.PERMISSIONS, "AWS allowed all tested calls", found));
         }
-        if (group.writtenTag().isEmpty()) {
+        if (group.record().cluster().isEmpty()) {
             found.add(
                     Kind.TAG_MISSING,
                     "no tag of the group names its cluster, so a second one could form if all nodes are replaced at once",

@@ -16,6 +16,7 @@ import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.EarlierStart;
 import io.etcdaws.model.StoppedEtcdExamination;
+import io.etcdaws.model.StoppedMemberData;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.check.Finding;
 import io.etcdaws.model.etcd.ClusterId;
@@ -199,8 +200,8 @@ public final class MachineLocalFiles implements LocalFiles {
     }
 
     @Override
-    public boolean hasShortLog() {
-        return examiner.hasShortLog();
+    public Optional<StoppedMemberData> stoppedData() {
+        return examiner.stoppedData();
     }
 
     @Override

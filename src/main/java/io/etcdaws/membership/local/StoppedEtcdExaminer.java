@@ -68,11 +68,11 @@ public final class StoppedEtcdExaminer {
         this.etcdLog = etcdLog;
     }
 
-    synchronized boolean hasShortLog() {
-        return readWithNote().filter(StoppedMemberData::hasShortLog).isPresent();
+    synchronized Optional<StoppedMemberData> stoppedData() {
+        return readWithNote();
     }
 
-    /** Reads the data and the note of its highest log entry. The note is read each time, because an operator may delete it while the start waits. */
+    /** Reads the data and the note of its highest log entry. */
     private Optional<StoppedMemberData> readWithNote() {
         return read().map(it -> withNote(it.data));
     }
@@ -113,7 +113,8 @@ public final class StoppedEtcdExaminer {
                         entries.member(),
                         new RestoreConfirmationFile(peersFile).isRecent(now),
                         // Periodic mode would release its own lock by looking at it.
-                        decidesStart && ActivityLock.ofPeriodicMode(peersFile).state() == ActivityLock.State.HELD));
+                        decidesStart && ActivityLock.ofPeriodicMode(peersFile).state() == ActivityLock.State.HELD),
+                stopped.stream().mapToLong(StoppedMemberData::logged).findFirst());
     }
 
     /** Tests whether the data is the cause if etcd has just failed to start with it. The test may take minutes. */

@@ -9,6 +9,7 @@ import io.etcdaws.model.read.ReadResult.Absent;
 import io.etcdaws.model.read.ReadResult.Known;
 import io.etcdaws.model.read.ReadResult.Unreadable;
 import io.etcdaws.platform.datadir.DataFiles;
+import io.etcdaws.platform.datadir.DatabaseFile;
 import io.etcdaws.platform.files.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -43,6 +44,18 @@ public final class HighestLogIndexFile implements HighestLogIndexStore {
     @Override
     public void note(Identity of, long entry) throws IOException {
         write(new Line(of, entry, volumeToNote()));
+    }
+
+    @Override
+    public long lastApplied(Identity of) {
+        long noted =
+                line().filter(it -> it.of.equals(of)).map(Line::entry).ifKnown().orElse(0L);
+        try (DatabaseFile database = new DatabaseFile(data.database())) {
+            boolean isOwn = database.members().stream().anyMatch(it -> it.id().equals(of.member()));
+            return isOwn ? Math.max(noted, database.appliedEntry()) : noted;
+        } catch (IOException _) {
+            return noted;
+        }
     }
 
     /** Notes the volume before a start. On another volume than before, the log must grow before it counts as complete again. */
@@ -94,14 +107,12 @@ public final class HighestLogIndexFile implements HighestLogIndexStore {
      * @param isNext whether etcd has created the member since the last start that one-shot mode has allowed
      */
     public Optional<StoppedMemberData.Noted> read(Identity of, boolean isNext) {
-        String name = file.path().toString();
         return switch (line().filter(it -> it.of.equals(of) || (isNext && it.of.equals(NEXT)))) {
             case Known(Line(var _, var entry, var volume)) ->
-                Optional.of(new StoppedMemberData.Noted(entry, volume.flatMap(this::findDoubt), name));
+                Optional.of(new StoppedMemberData.Noted(entry, volume.flatMap(this::findDoubt)));
             case Absent() -> Optional.empty();
             case Unreadable<?> _ ->
-                Optional.of(
-                        new StoppedMemberData.Noted(0, Optional.of("the note of its last entry cannot be read"), name));
+                Optional.of(new StoppedMemberData.Noted(0, Optional.of("the note of its last entry cannot be read")));
         };
     }
 

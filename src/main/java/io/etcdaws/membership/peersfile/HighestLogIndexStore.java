@@ -10,4 +10,7 @@ public interface HighestLogIndexStore {
     OptionalLong stampOfData();
 
     void note(Identity of, long entry) throws IOException;
+
+    /** Returns the last entry that the note or the files of a stopped etcd show this member to have applied, or 0 if they show none. */
+    long lastApplied(Identity of);
 }

@@ -29,7 +29,6 @@ import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.PromotionCheckResult;
-import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.EtcdEndpoint;
 import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.InitialCluster;
@@ -92,7 +91,9 @@ final class DecisionExecutor extends AbstractBehavior<DecisionExecutor.Command> 
 
     private record Tagged(Execute request, ActionOutcome outcome) implements Command {}
 
-    private record FounderRecorded(Execute request, ActionOutcome outcome) implements Command {}
+    private record Prepared(Execute request, ActionOutcome outcome) implements Command {}
+
+    private record Marked(Execute request, ActionOutcome outcome) implements Command {}
 
     private record Written(PlaceFile task, PeersFileWriter.Result result) implements Command {}
 
@@ -162,7 +163,8 @@ final class DecisionExecutor extends AbstractBehavior<DecisionExecutor.Command> 
                 .onMessage(Observed.class, this::onObserved)
                 .onMessage(Execute.class, this::onExecute)
                 .onMessage(Tagged.class, this::onTagged)
-                .onMessage(FounderRecorded.class, this::onFounderRecorded)
+                .onMessage(Prepared.class, this::onPrepared)
+                .onMessage(Marked.class, this::onMarked)
                 .onMessage(PlaceFile.class, this::onPlaceFile)
                 .onMessage(Written.class, this::onWritten)
                 .onMessage(CommandRan.class, this::onCommandRan)
@@ -184,24 +186,30 @@ final class DecisionExecutor extends AbstractBehavior<DecisionExecutor.Command> 
         return this;
     }
 
-    // These methods write the notes and the tag that must precede a decision.
+    // These methods write what must precede a decision: the notes, the list of founders, the tag, and the mark.
 
     private Behavior<Command> onExecute(Execute request) {
         noted = data.updateNotes(StartFacts.of(request.seen()), request.decision());
-        Optional<ClusterId> founded = tagRules(request).foundedBy(request.decision());
-        if (founded.isEmpty() || !(request.decision() instanceof WritePeersFile write)) {
+        Optional<GroupTagger.FirstStart> start = firstStartBy(request);
+        if (start.isEmpty()) {
             return tagFirst(request);
         }
         progress.doing("tagging the group");
-        var replyTo = getContext().messageAdapter(ActionOutcome.class, it -> new FounderRecorded(request, it));
-        tagger.tell(new GroupTagger.RecordFounder(write.content(), founded.get(), request.seen(), replyTo));
+        var replyTo = getContext().messageAdapter(ActionOutcome.class, it -> new Prepared(request, it));
+        tagger.tell(new GroupTagger.Prepare(start.get(), replyTo));
         return this;
     }
 
-    private Behavior<Command> onFounderRecorded(FounderRecorded recorded) {
-        return isWritten(recorded.outcome())
-                ? tagFirst(recorded.request())
-                : reply(recorded.request().replyTo(), recorded.outcome());
+    private Optional<GroupTagger.FirstStart> firstStartBy(Execute request) {
+        return tagRules(request)
+                .markBefore(request.decision())
+                .map(mark -> new GroupTagger.FirstStart(mark, request.decision(), request.seen()));
+    }
+
+    private Behavior<Command> onPrepared(Prepared prepared) {
+        return isWritten(prepared.outcome())
+                ? tagFirst(prepared.request())
+                : reply(prepared.request().replyTo(), prepared.outcome());
     }
 
     private Behavior<Command> tagFirst(Execute request) {
@@ -209,7 +217,7 @@ final class DecisionExecutor extends AbstractBehavior<DecisionExecutor.Command> 
                 .tagBefore(request.decision())
                 .filter(it -> it.tag().forming() || !triedToTag);
         if (tag.isEmpty()) {
-            return route(request);
+            return markFirst(request);
         }
         triedToTag |= !tag.get().tag().forming();
         tag(tag.get(), request.seen(), getContext().messageAdapter(ActionOutcome.class, it -> new Tagged(request, it)));
@@ -219,8 +227,26 @@ final class DecisionExecutor extends AbstractBehavior<DecisionExecutor.Command> 
     private Behavior<Command> onTagged(Tagged tagged) {
         Execute request = tagged.request();
         return isWritten(tagged.outcome()) || !GroupTagRules.founds(request.decision())
-                ? route(request)
+                ? markFirst(request)
                 : reply(request.replyTo(), tagged.outcome());
+    }
+
+    /** The mark comes last, because a node that has one counts as having voted. A refused announcement must leave none. */
+    private Behavior<Command> markFirst(Execute request) {
+        Optional<GroupTagger.FirstStart> start = firstStartBy(request);
+        if (start.isEmpty()) {
+            return route(request);
+        }
+        progress.doing("tagging the group");
+        var replyTo = getContext().messageAdapter(ActionOutcome.class, it -> new Marked(request, it));
+        tagger.tell(new GroupTagger.Mark(start.get(), replyTo));
+        return this;
+    }
+
+    private Behavior<Command> onMarked(Marked marked) {
+        return isWritten(marked.outcome())
+                ? route(marked.request())
+                : reply(marked.request().replyTo(), marked.outcome());
     }
 
     private static boolean isWritten(ActionOutcome outcome) {

@@ -2,14 +2,17 @@ package io.etcdaws.membership.round;
 
 import io.etcdaws.membership.round.ActionOutcome.Ending;
 import io.etcdaws.membership.round.ports.ReconcilerPorts;
+import io.etcdaws.membership.rules.GroupTagRules;
 import io.etcdaws.membership.rules.TagFailures;
+import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Decision.WriteTag;
+import io.etcdaws.membership.rules.marks.MarkRules;
 import io.etcdaws.model.ActionResults.TagRefusal;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.ObservationText;
+import io.etcdaws.model.RecordChange;
 import io.etcdaws.model.aws.LocalNode;
-import io.etcdaws.model.etcd.ClusterId;
-import io.etcdaws.model.etcd.InitialCluster;
+import io.etcdaws.model.tag.MemberMark;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.aws.AwsCallException;
 import io.etcdaws.platform.aws.GroupActions;
@@ -27,17 +30,31 @@ import org.apache.pekko.actor.typed.javadsl.Receive;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Writes the tag that says which cluster the group has, and the records of its founders. */
+/** Writes the tag that says which cluster the group has, the list of its founders, and the mark before a voter's first start. */
 final class GroupTagger extends AbstractBehavior<GroupTagger.Command> {
     private static final Logger log = LoggerFactory.getLogger(GroupTagger.class);
+
+    private static final String NO_LIST =
+            "cannot list the founders in the group's tags, so the cluster cannot form if one of them is lost first";
+    private static final String NO_MARK =
+            "cannot mark this member in the group's tags, so only its own disk shows that it has started";
 
     sealed interface Command {}
 
     record Tag(WriteTag decision, Observation seen, ActorRef<ActionOutcome> replyTo) implements Command {}
 
-    /** Records on the disk, and then in AWS, that this node begins to form a cluster. */
-    record RecordFounder(InitialCluster file, ClusterId cluster, Observation seen, ActorRef<ActionOutcome> replyTo)
-            implements Command {}
+    /** A decision that lets a voter start for the first time, and the mark that says so. */
+    record FirstStart(MemberMark mark, Decision decision, Observation seen) {
+        /** Any other voter waits for no record, because the quorum counts on it already. */
+        boolean founds() {
+            return GroupTagRules.founds(decision);
+        }
+    }
+
+    /** Notes a first start on the disk, and then lists the founders in AWS. */
+    record Prepare(FirstStart start, ActorRef<ActionOutcome> replyTo) implements Command {}
+
+    record Mark(FirstStart start, ActorRef<ActionOutcome> replyTo) implements Command {}
 
     /** Says whether AWS has refused the tag, because the rules need to know that. It is sent before the outcome. */
     record Answer(Optional<TagRefusal> refusal) {}
@@ -67,7 +84,8 @@ final class GroupTagger extends AbstractBehavior<GroupTagger.Command> {
     public Receive<Command> createReceive() {
         return newReceiveBuilder()
                 .onMessage(Tag.class, this::onTag)
-                .onMessage(RecordFounder.class, this::onRecordFounder)
+                .onMessage(Prepare.class, this::onPrepare)
+                .onMessage(Mark.class, this::onMark)
                 .onMessage(Tagged.class, this::onTagged)
                 .onMessage(
                         NotTagged.class,
@@ -81,41 +99,75 @@ final class GroupTagger extends AbstractBehavior<GroupTagger.Command> {
         CompletionStage<?> noted = request.decision().confirmsRestoreFor(self.id())
                 ? ports.onDisk(Executors.callable(ports.files()::recordConfirmation))
                 : CompletableFuture.completedFuture(null);
-        String tag = request.decision().tag().toString();
+        RecordChange tag = RecordChange.of(request.decision().tag());
         getContext()
                 .pipeToSelf(
                         noted.thenCompose(
-                                _ -> group.record(self, request.seen().group().name(), tag)),
+                                _ -> group.write(self, request.seen().group().name(), tag)),
                         (done, failure) ->
                                 failure == null ? new Tagged(request, done) : new NotTagged(request, failure));
         return this;
     }
 
-    private Behavior<Command> onRecordFounder(RecordFounder request) {
-        LocalNode self = request.seen().self();
+    private Behavior<Command> onPrepare(Prepare request) {
+        FirstStart start = request.start();
         ports.onDisk(() -> {
-                    ports.files().noteFounding(self.id(), request.cluster());
-                    return request.seen().group().name();
+                    ports.files()
+                            .noteFounding(start.mark().instance(), start.mark().cluster());
+                    return start;
                 })
-                .thenCompose(name -> group.recordFounder(self, name, request.file(), request.cluster())
-                        .handle((done, failure) -> failure == null
-                                ? ActionOutcome.goOn(Ending.GROUP_CALLED, done)
-                                : founderNotTagged(AwsCallException.unwrap(failure))))
-                .exceptionally(failure -> ActionOutcome.failed(
-                        ExitCode.PEERS_FILE, "cannot begin to form the cluster: " + FileErrors.describe(failure)))
+                .thenCompose(this::listFounders)
+                .exceptionally(failure -> start.founds()
+                        ? ActionOutcome.failed(
+                                ExitCode.PEERS_FILE,
+                                "cannot begin to form the cluster: " + FileErrors.describe(failure))
+                        : goOnWithout("cannot note the first start of etcd", FileErrors.describe(failure)))
                 .thenAccept(request.replyTo()::tell);
         return this;
     }
 
-    /** A role may allow only the cluster's tag. The note on the disk is then the only record. */
-    private ActionOutcome founderNotTagged(AwsCallException why) {
-        if (why.retryable()) {
-            return postponed(why);
+    private CompletionStage<ActionOutcome> listFounders(FirstStart start) {
+        return new GroupTagRules(start.seen(), ports.policy())
+                .foundersBefore(start.decision())
+                .map(founders -> writeIfAllowed(RecordChange.of(founders), start, NO_LIST))
+                .orElseGet(GroupTagger::nothingToWrite);
+    }
+
+    private Behavior<Command> onMark(Mark request) {
+        writeMark(request.start()).thenAccept(request.replyTo()::tell);
+        return this;
+    }
+
+    private CompletionStage<ActionOutcome> writeMark(FirstStart start) {
+        MarkRules marks = new MarkRules(start.seen());
+        if (marks.own().equals(Optional.of(start.mark()))) {
+            return nothingToWrite();
         }
-        log.warn(
-                "cannot record this founder in the group's tags, which guard the new cluster against lost founders and root volumes: {}",
-                why.getMessage());
-        return ActionOutcome.goOn(Ending.GROUP_CALLED, why.getMessage());
+        return marks.toWrite(start.mark())
+                .map(change -> writeIfAllowed(change, start, NO_MARK))
+                .orElseGet(() -> CompletableFuture.completedFuture(goOnWithout(NO_MARK, MarkRules.NO_ROOM)));
+    }
+
+    private static CompletionStage<ActionOutcome> nothingToWrite() {
+        return CompletableFuture.completedFuture(
+                ActionOutcome.goOn(Ending.GROUP_CALLED, "the group's tags need no change"));
+    }
+
+    /** A role may allow only the cluster's tag, so a refusal holds nothing back. */
+    private CompletionStage<ActionOutcome> writeIfAllowed(RecordChange change, FirstStart start, String warning) {
+        return group.write(start.seen().self(), start.seen().group().name(), change)
+                .handle((done, failure) -> {
+                    if (failure == null) {
+                        return ActionOutcome.goOn(Ending.GROUP_CALLED, done);
+                    }
+                    AwsCallException why = AwsCallException.unwrap(failure);
+                    return start.founds() && why.retryable() ? postponed(why) : goOnWithout(warning, why.getMessage());
+                });
+    }
+
+    private static ActionOutcome goOnWithout(String warning, String why) {
+        log.warn("{}: {}", warning, why);
+        return ActionOutcome.goOn(Ending.GROUP_CALLED, why);
     }
 
     private Behavior<Command> onTagged(Tagged tagged) {

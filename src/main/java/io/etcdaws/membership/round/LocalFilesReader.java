@@ -9,7 +9,9 @@ import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.DecisionPolicy.Role;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.ScalingGroup;
+import io.etcdaws.model.StoppedEtcdExamination;
 import io.etcdaws.model.StoppedEtcdExamination.Flaw;
+import io.etcdaws.model.StoppedMemberData;
 import io.etcdaws.model.tag.ReplaceableRevisionLimit;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.files.FileErrors;
@@ -26,7 +28,7 @@ record LocalFilesReader(ReconcilerPorts ports) {
         StartGate gate = new StartGate(StartFactsDraft.of(inspected).facts(), ports.policy());
         Contents contents =
                 gate.need().equals(Optional.of(StartVerdict.Need.LISTED_MEMBERS)) ? files.read() : inspected;
-        return wouldStartWithShortLog() ? contents.with(files.examine()) : contents;
+        return withLog(contents);
     }
 
     /**
@@ -56,9 +58,11 @@ record LocalFilesReader(ReconcilerPorts ports) {
                 .isPresent();
         boolean gone = contents.dataDirectory().isEmpty();
         boolean wasDown = last.filter(this::showsEtcdDown).isPresent();
-        if (ports.policy().role() == Role.PROXY
-                || !(differs || gone || wasDown || contents.earlier().failed() || wouldStartWithShortLog())) {
+        if (ports.policy().role() == Role.PROXY) {
             return contents;
+        }
+        if (!(differs || gone || wasDown || contents.earlier().failed() || wouldStartWithShortLog())) {
+            return withLog(contents);
         }
         if (!ports.isPeriodic() && !ports.isPlan()) {
             files.tryData();
@@ -101,6 +105,18 @@ record LocalFilesReader(ReconcilerPorts ports) {
     }
 
     private boolean wouldStartWithShortLog() {
-        return !ports.isPeriodic() && ports.files().hasShortLog();
+        return beforeStart().filter(StoppedMemberData::hasShortLog).isPresent();
+    }
+
+    /** Adds the end of the log, for the comparison with the group's mark. A log that is known to be short is a reason to examine the data. */
+    private Contents withLog(Contents contents) {
+        return beforeStart()
+                .map(data -> contents.with(
+                        data.hasShortLog() ? ports.files().examine() : StoppedEtcdExamination.ofLog(data.logged())))
+                .orElse(contents);
+    }
+
+    private Optional<StoppedMemberData> beforeStart() {
+        return ports.isPeriodic() ? Optional.empty() : ports.files().stoppedData();
     }
 }

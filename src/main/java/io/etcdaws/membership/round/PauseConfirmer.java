@@ -8,6 +8,7 @@ import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.ObservedCluster;
+import io.etcdaws.model.RecordChange;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.tag.OperatorPause;
 import io.etcdaws.platform.aws.AwsCallException;
@@ -44,11 +45,10 @@ final class PauseConfirmer {
 
     /** Confirms the pause in a tag of the group. No round waits for the answer of AWS. */
     private void confirm(OperatorPause pause, Observation seen) {
-        group.setTag(
+        group.write(
                         seen.self(),
                         seen.group().name(),
-                        OperatorPause.CONFIRMATION_TAG,
-                        pause.confirmationWith(seen.self().id()))
+                        RecordChange.confirming(pause, seen.self().id()))
                 .whenComplete((_, failure) -> {
                     if (failure != null) {
                         log.warn(
@@ -63,7 +63,8 @@ final class PauseConfirmer {
         String why = seen.pause()
                 .map(OperatorPause::describe)
                 .or(() -> seen.group()
-                        .lastPause()
+                        .record()
+                        .pause()
                         .filter(OperatorPause::isResume)
                         .map(it -> it.by() + " has ended the pause"))
                 .orElse("the pause is over");

@@ -382,10 +382,10 @@ final class RoundObserver extends AbstractBehavior<RoundObserver.Command> {
 
     /** Returns the pause that is in effect. The time since this process first saw it ends a pause even if the wall clock is wrong. */
     private Optional<OperatorPause> pauseIn(ScalingGroup group, MonotonicTime now) {
-        Optional<String> tag = group.lastPause().map(OperatorPause::tag);
+        Optional<String> tag = group.record().pause().map(OperatorPause::tag);
         pauseSeenSince = tag.equals(pauseTag) ? pauseSeenSince : now;
         pauseTag = tag;
-        return group.lastPause().filter(it -> it.holds(ports.clock().toWallClock(now), pauseSeenSince.until(now)));
+        return group.record().pause().filter(it -> it.holds(ports.clock().toWallClock(now), pauseSeenSince.until(now)));
     }
 
     private Behavior<Command> onAwsFailed(ScanAndProbe basis, AwsCallException failure) {

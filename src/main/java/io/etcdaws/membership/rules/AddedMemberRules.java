@@ -27,10 +27,6 @@ import java.util.Optional;
 /**
  * Starts etcd for the first time on a node that the cluster has added (rule {@code start-as-added-member} in docs/reference/rules.md).
  *
- * <p>Limit: a founding member that has lost its data can vote again if the only members that answer have been down since before its
- * first start. This rule prevents that only if the group's tag names the cluster, periodic mode has run beside that member for a few
- * seconds, and the directory of the peers file has survived.
- *
  * <p>Limit: the first start fails if etcd asks a peer with an outdated member list. The member joins at a later start.
  */
 record AddedMemberRules(Member own, ClusterView view, Observation observation) {

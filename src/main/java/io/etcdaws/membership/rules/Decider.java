@@ -17,6 +17,7 @@ import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.membership.rules.initial.InitialClusterBuilder;
 import io.etcdaws.membership.rules.lifecycle.VanishedInstancesRules;
 import io.etcdaws.membership.rules.lifecycle.WarmPoolRules;
+import io.etcdaws.membership.rules.marks.MarkRules;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.DecisionPolicy.Role;
@@ -181,7 +182,7 @@ public final class Decider {
      */
     private boolean needsQuorumToJoin(Listed node) {
         return OwnMemberFinder.isElsewhere(node.own, observation)
-                || OwnMemberFinder.hasRunHere(node.own, node.view, observation);
+                || new MarkRules(observation).mayHaveRun(node.own, node.view);
     }
 
     private Decision continueAsMember(Member own, ClusterView view) {

@@ -32,8 +32,12 @@ record FounderRules(ClusterTag announced, Observation observation, DecisionPolic
     /** Returns whether etcd on this node may have voted in the announced cluster. Only the founder's own note can show that it has not. */
     boolean mayHaveVoted() {
         ClusterId cluster = ClusterId.parseHex(announced.cluster());
-        boolean hasBegun =
-                observation.group().founders().hasBegun(observation.self().id(), cluster);
+        boolean hasBegun = observation
+                .group()
+                .record()
+                .markOf(observation.self().id())
+                .filter(mark -> mark.cluster().equals(cluster))
+                .isPresent();
         return !hasNeverServed()
                 && observation
                         .files()
@@ -70,7 +74,7 @@ record FounderRules(ClusterTag announced, Observation observation, DecisionPolic
     Optional<List<Entry>> findFounders() {
         GroupTagRules tags = new GroupTagRules(observation, policy);
         Entry own = entry(observation.self().id(), observation.self().address());
-        List<Entry> listed = observation.group().founders().founders().stream()
+        List<Entry> listed = observation.group().record().founders().founders().stream()
                 .map(it -> entry(it.instance(), it.address()))
                 .toList();
         Stream<Entry> present =

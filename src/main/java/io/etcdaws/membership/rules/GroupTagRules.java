@@ -5,15 +5,20 @@ import io.etcdaws.membership.rules.decision.Decision.WritePeersFile;
 import io.etcdaws.membership.rules.decision.Decision.WriteTag;
 import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.membership.rules.initial.InitialClusterBuilder;
+import io.etcdaws.membership.rules.marks.MarkRules;
 import io.etcdaws.model.ClusterFinder;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.ObservationText;
+import io.etcdaws.model.OwnMemberFinder;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.InitialCluster;
+import io.etcdaws.model.etcd.Member;
+import io.etcdaws.model.tag.FoundersTag;
+import io.etcdaws.model.tag.MemberMark;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -45,8 +50,30 @@ public record GroupTagRules(Observation observation, DecisionPolicy policy) {
                 .or(() -> ofServingCluster(decision));
     }
 
+    /** Returns the mark that the group must get before this decision lets a voter start for the first time, or empty for any other decision. */
+    public Optional<MemberMark> markBefore(Decision decision) {
+        if (decision instanceof WritePeersFile && decision.reason().rule() == Rule.START_AS_ADDED_MEMBER) {
+            return observation
+                    .clusters()
+                    .view()
+                    .flatMap(view -> OwnMemberFinder.in(view, observation)
+                            .filter(Member::voter)
+                            .map(own -> new MarkRules(observation).beforeStartAs(own, view)));
+        }
+        return foundedBy(decision)
+                .map(cluster -> MemberMark.beforeStart(observation.self().id(), cluster, Optional.empty()));
+    }
+
+    /** Returns the list that must be beside the tag before that announces the cluster of this decision, unless it is there already. */
+    public Optional<FoundersTag> foundersBefore(Decision decision) {
+        return decision instanceof WritePeersFile write && foundedBy(decision).isPresent()
+                ? Optional.of(FoundersTag.of(write.content()))
+                        .filter(it -> !it.equals(observation.group().record().founders()))
+                : Optional.empty();
+    }
+
     /** Returns the id under which the tag announces the cluster that this decision forms. */
-    public Optional<ClusterId> foundedBy(Decision decision) {
+    private Optional<ClusterId> foundedBy(Decision decision) {
         return announcement(decision)
                 .or(() -> announced().filter(_ -> founds(decision)))
                 .map(tag -> ClusterId.parseHex(tag.cluster()));
@@ -56,7 +83,8 @@ public record GroupTagRules(Observation observation, DecisionPolicy policy) {
     Optional<ClusterTag> announced() {
         return observation
                 .group()
-                .writtenTag()
+                .record()
+                .cluster()
                 .filter(tag -> tag.forming() && tag.restore().isEmpty())
                 .filter(tag -> tag.namesOnlyFounders()
                         ? policy.bootstrap().givenUp().isEmpty()

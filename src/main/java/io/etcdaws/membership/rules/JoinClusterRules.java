@@ -14,6 +14,7 @@ import io.etcdaws.membership.rules.decision.Decision.Wait;
 import io.etcdaws.membership.rules.decision.DecisionReason;
 import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.membership.rules.lifecycle.JoinEligibilityRules;
+import io.etcdaws.membership.rules.marks.MarkRules;
 import io.etcdaws.model.ClusterFinder;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.DecisionPolicy;
@@ -257,6 +258,11 @@ record JoinClusterRules(ClusterView view, Observation observation, DecisionPolic
         if (keepsQuorum(asVoter) && prefersVoter) {
             return addAs(false, "the cluster keeps its quorum with one more voter");
         }
+        if (keepsQuorum(asVoter) && wouldStayLearner()) {
+            return addAs(
+                    false,
+                    "all voters are healthy, and no node runs periodic mode, which would give a learner its vote");
+        }
         if (keepsQuorum(asVoter)) {
             return addAsLearner("as a voter it would reduce the fault tolerance until its etcd runs");
         }
@@ -277,6 +283,17 @@ record JoinClusterRules(ClusterView view, Observation observation, DecisionPolic
 
     private boolean keepsQuorum(Add asVoter) {
         return QuorumRules.allowsForced(asVoter, view);
+    }
+
+    /**
+     * Returns whether nothing shows a node that would give a learner its vote. A learner refuses clients. Only periodic mode notes a backup's location
+     * in the group, also on a node that has no mark.
+     */
+    private boolean wouldStayLearner() {
+        return view.voters().stream().allMatch(view::healthy)
+                && learners().ours().isEmpty()
+                && new MarkRules(observation).periodicVoters(view).isEmpty()
+                && observation.group().record().backups().entries().isEmpty();
     }
 
     private boolean mayCopyDisputedData() {

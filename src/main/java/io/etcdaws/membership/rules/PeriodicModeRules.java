@@ -170,9 +170,12 @@ public record PeriodicModeRules(
                     "run for " + ObservationText.duration(policy.membership().stableAfter())
                             + " without a failure, because the quorum would depend on its vote" + unread);
         }
-        return new LearnerRules(view, observation).ours().contains(member)
-                ? Optional.of("become a voter")
-                : Optional.empty();
+        LearnerRules learners = new LearnerRules(view, observation);
+        if (member.learner() && learners.awaitsVoteFromOthers(member)) {
+            return Optional.of(
+                    "become a voter. Periodic mode on another node gives the vote once it reaches this member's client port");
+        }
+        return learners.ours().contains(member) ? Optional.of("become a voter") : Optional.empty();
     }
 
     Decision keepMembers() {

@@ -13,7 +13,7 @@ public record StartNote(Optional<ClusterId> cluster, String detail, String file)
     public enum Kind {
         /** etcd's options had {@code --force-new-cluster} while other voters worked. The detail says where the option stood. */
         FORCED,
-        /** This node was let form the cluster that the group's tag announces. */
+        /** This node was let start a voter for the first time, as a founder or after a join. */
         FOUNDED,
         /** The data was refused as that of a second cluster. */
         REFUSED

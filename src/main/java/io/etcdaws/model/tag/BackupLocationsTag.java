@@ -3,7 +3,6 @@ package io.etcdaws.model.tag;
 import io.etcdaws.model.aws.InstanceId;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -35,15 +34,9 @@ public record BackupLocationsTag(List<Entry> entries) {
         }
     }
 
-    /** Returns the key of this tag for the cluster with this {@code group.cluster-tag}. */
-    public static String keyBeside(String clusterTagKey) {
-        return clusterTagKey.equals("etcd-aws:cluster-id") ? "etcd-aws:backup" : clusterTagKey + ":backup";
-    }
-
-    /** Reads the tag among those of a group. Words of another form are ignored. */
-    public static BackupLocationsTag in(Map<String, String> tags, String clusterTagKey) {
-        return new BackupLocationsTag(Stream.of(
-                        tags.getOrDefault(keyBeside(clusterTagKey), "").split(" ", -1))
+    /** Words of another form are ignored. */
+    public static BackupLocationsTag parse(String text) {
+        return new BackupLocationsTag(Stream.of(text.split(" ", -1))
                 .map(word -> word.split("=", 2))
                 .filter(parts -> parts.length == 2 && parts[1].matches("(s3|file):\\P{Cntrl}*"))
                 .flatMap(parts -> InstanceId.fromName(parts[0]).map(id -> new Entry(id, parts[1])).stream())

@@ -7,7 +7,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -35,15 +34,15 @@ public record OperatorPause(Instant from, Instant until, String by, String reaso
         confirmed = List.copyOf(confirmed);
     }
 
-    /** Empty if the group has no such tag, or one that cannot be read. */
-    public static Optional<OperatorPause> in(Map<String, String> tags) {
-        String[] words = tags.getOrDefault(TAG, "").strip().split(" ", 4);
+    /** Reads the values of both tags. Returns empty if the first is no pause. */
+    public static Optional<OperatorPause> parse(String text, String confirmations) {
+        String[] words = text.strip().split(" ", 4);
         if (words.length < 3) {
             return Optional.empty();
         }
         try {
             Instant from = Instant.parse(words[0]);
-            List<String> seen = List.of(tags.getOrDefault(CONFIRMATION_TAG, "").split(" ", -1));
+            List<String> seen = List.of(confirmations.split(" ", -1));
             return Optional.of(new OperatorPause(
                     from,
                     Instant.parse(words[1]),

@@ -2,6 +2,7 @@ package io.etcdaws.node.takeover;
 
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.PeerState;
+import io.etcdaws.model.RecordChange;
 import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.aws.LocalNode;
 import io.etcdaws.model.etcd.EtcdEndpoint;
@@ -103,7 +104,7 @@ public final class AwsTakeOverCluster implements TakeOverCluster {
 
     @Override
     public void tag(String group, ClusterTag tag) {
-        BlockingAwsCall.await(aws.settings(), () -> groups.actions().record(aws.node(), group, tag.toString()));
+        BlockingAwsCall.await(aws.settings(), () -> groups.actions().write(aws.node(), group, RecordChange.of(tag)));
     }
 
     @Override

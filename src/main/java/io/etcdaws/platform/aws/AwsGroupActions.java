@@ -2,18 +2,14 @@ package io.etcdaws.platform.aws;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import io.etcdaws.model.RecordChange;
 import io.etcdaws.model.aws.LifecycleTransition;
 import io.etcdaws.model.aws.LocalNode;
-import io.etcdaws.model.etcd.ClusterId;
-import io.etcdaws.model.etcd.InitialCluster;
-import io.etcdaws.model.tag.FoundersTag;
 import java.util.EnumMap;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.stream.Collectors;
 import software.amazon.awssdk.awscore.AwsResponse;
 import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
 import software.amazon.awssdk.awscore.exception.AwsServiceException;
@@ -39,40 +35,17 @@ public final class AwsGroupActions implements GroupActions {
     }
 
     @Override
-    public CompletionStage<String> record(LocalNode node, String group, String tag) {
-        return setTag(node, group, settings.group().clusterTagKey(), tag);
-    }
-
-    @Override
-    public CompletionStage<String> recordFounder(LocalNode node, String group, InitialCluster file, ClusterId cluster) {
-        return write(
-                node,
-                group,
-                FoundersTag.toWrite(settings.group().clusterTagKey(), node.id(), file, cluster).entrySet().stream()
-                        .map(it -> tag(group, it.getKey(), it.getValue()))
-                        .toList());
-    }
-
-    @Override
-    public CompletionStage<String> setTag(LocalNode node, String group, String key, String value) {
-        return write(node, group, List.of(tag(group, key, value)));
-    }
-
-    private static Tag tag(String group, String key, String value) {
-        return Tag.builder()
+    public CompletionStage<String> write(LocalNode node, String group, RecordChange change) {
+        Tag tag = Tag.builder()
                 .resourceType("auto-scaling-group")
                 .resourceId(group)
-                .key(key)
-                .value(value)
+                .key(change.keyBeside(settings.group().clusterTagKey()))
+                .value(change.value())
                 .propagateAtLaunch(false)
                 .build();
-    }
-
-    private CompletionStage<String> write(LocalNode node, String group, List<Tag> tags) {
-        String text = tags.stream().map(it -> it.key() + "=" + it.value()).collect(Collectors.joining(" and "));
         return autoScaling
-                .call(node, "autoscaling:CreateOrUpdateTags", client -> client.createOrUpdateTags(it -> it.tags(tags)))
-                .thenApply(_ -> "tagged group " + group + " with " + text);
+                .call(node, "autoscaling:CreateOrUpdateTags", client -> client.createOrUpdateTags(it -> it.tags(tag)))
+                .thenApply(_ -> "tagged group " + group + " with " + tag.key() + "=" + tag.value());
     }
 
     @Override

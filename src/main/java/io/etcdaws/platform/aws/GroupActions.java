@@ -1,9 +1,8 @@
 package io.etcdaws.platform.aws;
 
+import io.etcdaws.model.RecordChange;
 import io.etcdaws.model.aws.LifecycleTransition;
 import io.etcdaws.model.aws.LocalNode;
-import io.etcdaws.model.etcd.ClusterId;
-import io.etcdaws.model.etcd.InitialCluster;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -11,14 +10,8 @@ import java.util.concurrent.CompletionStage;
  * AwsCallException}s.
  */
 public interface GroupActions {
-    /** Sets the group's tag with its cluster. */
-    CompletionStage<String> record(LocalNode node, String group, String tag);
-
-    /** Sets the tags that list the founders of a cluster, and say that this one begins to form it. */
-    CompletionStage<String> recordFounder(LocalNode node, String group, InitialCluster file, ClusterId cluster);
-
-    /** Sets any tag of the group. */
-    CompletionStage<String> setTag(LocalNode node, String group, String key, String value);
+    /** Sets one tag of the group's record. */
+    CompletionStage<String> write(LocalNode node, String group, RecordChange change);
 
     /** Completes the lifecycle action of this instance, if there is one. */
     CompletionStage<String> complete(LocalNode node, String group, LifecycleTransition transition);

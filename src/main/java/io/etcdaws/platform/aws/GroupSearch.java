@@ -1,6 +1,6 @@
 package io.etcdaws.platform.aws;
 
-import io.etcdaws.model.ClusterTag;
+import io.etcdaws.model.GroupRecord;
 import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
@@ -9,13 +9,11 @@ import io.etcdaws.model.aws.LifecycleState;
 import io.etcdaws.model.aws.LifecycleState.Standing;
 import io.etcdaws.model.aws.LocalNode;
 import io.etcdaws.model.aws.ScalingProcess;
-import io.etcdaws.model.tag.BackupLocationsTag;
-import io.etcdaws.model.tag.FoundersTag;
-import io.etcdaws.model.tag.OperatorPause;
 import io.etcdaws.platform.aws.AwsCallException.Kind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -176,20 +174,14 @@ record GroupSearch(
                 .map(it -> toInstance(it.instanceId(), it.lifecycleStateAsString(), it.availabilityZone()))
                 .toList();
         Map<String, String> tags = group.tags().stream()
-                .filter(it -> it.value() != null && !it.value().isBlank())
-                .collect(Collectors.toMap(TagDescription::key, TagDescription::value, (first, _) -> first));
-        Optional<ClusterTag> tag =
-                Optional.ofNullable(tags.get(settings.group().clusterTagKey())).map(ClusterTag::parse);
+                .collect(Collectors.toMap(
+                        TagDescription::key, it -> Objects.toString(it.value(), ""), (first, _) -> first));
         return new ScalingGroup(
                 group.autoScalingGroupName(),
                 group.desiredCapacity(),
                 instances,
-                tag,
+                GroupRecord.in(tags, settings.group().clusterTagKey()),
                 weighted,
-                OperatorPause.in(tags),
-                BackupLocationsTag.in(tags, settings.group().clusterTagKey()),
-                FoundersTag.in(tags, settings.group().clusterTagKey()),
-                ScalingGroup.TagKeys.in(tags, settings.group().clusterTagKey()),
                 group.suspendedProcesses().stream()
                         .flatMap(it -> ScalingProcess.named(it.processName()).stream())
                         .collect(Collectors.toSet()));

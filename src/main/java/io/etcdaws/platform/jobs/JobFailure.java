@@ -3,6 +3,7 @@ package io.etcdaws.platform.jobs;
 import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.check.Finding;
+import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.files.FileErrors;
 import java.io.IOException;
@@ -12,11 +13,12 @@ import java.io.UncheckedIOException;
 public final class JobFailure {
     private JobFailure() {}
 
-    /** Whether the store, the disk or etcd has failed. Anything else may be a bug. */
+    /** Whether the store, the disk, etcd or AWS has failed. Anything else may be a bug. */
     static boolean isExpected(Throwable failure) {
         return failure instanceof IOException
                 || failure instanceof UncheckedIOException
-                || failure instanceof EtcdException;
+                || failure instanceof EtcdException
+                || failure instanceof CommandFailedException;
     }
 
     public static String reason(Throwable failure) {

@@ -5,10 +5,13 @@ import static io.etcdaws.sandbox.aws.XmlWriter.list;
 import static io.etcdaws.sandbox.aws.XmlWriter.text;
 
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 
 /** The Auto Scaling API, version 2011-01-01, as far as etcd-aws calls it or tells operators to. */
 record AutoScalingApi(EmulatedGroup emulatedGroup) {
+    private static final int MOST_TAGS = 50;
+
     static final String VERSION = "2011-01-01";
     private static final String NAMESPACE = "http://autoscaling.amazonaws.com/doc/2011-01-01/";
     private static final String MEMBER = "member";
@@ -100,6 +103,10 @@ record AutoScalingApi(EmulatedGroup emulatedGroup) {
 
     private void setTag(AwsQueryRequest tag) {
         checkGroup(tag.required("ResourceId"));
+        Map<String, String> tags = emulatedGroup.tags();
+        if (tags.size() >= MOST_TAGS && !tags.containsKey(tag.required("Key"))) {
+            throw new AwsErrorException("LimitExceeded", "A group can have at most " + MOST_TAGS + " tags.");
+        }
         emulatedGroup.tag(tag.required("Key"), tag.find("Value").orElse(""));
     }
 

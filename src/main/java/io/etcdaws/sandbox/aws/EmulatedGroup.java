@@ -102,6 +102,10 @@ public class EmulatedGroup {
         tags.put(key, value);
     }
 
+    public synchronized void untag(String key) {
+        tags.remove(key);
+    }
+
     public synchronized void setDesired(int capacity) {
         if (capacity < 0 || capacity > maxSize) {
             throw AwsErrorException.validation("New SetDesiredCapacity value " + capacity

@@ -28,6 +28,7 @@ import io.etcdaws.maintenance.DiskSpaceJob;
 import io.etcdaws.maintenance.LocalDatabaseDirectory;
 import io.etcdaws.maintenance.QuotaReaderJob;
 import io.etcdaws.maintenance.SlowLeaderJob;
+import io.etcdaws.membership.MarkMemberJob;
 import io.etcdaws.membership.SaveLogIndexJob;
 import io.etcdaws.membership.compare.CompareDataJob;
 import io.etcdaws.membership.compare.ComparisonVerdictStore;
@@ -40,7 +41,9 @@ import io.etcdaws.membership.round.ports.RoundListener;
 import io.etcdaws.membership.round.ports.RoundResult;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.OwnDataAgreement;
+import io.etcdaws.model.RecordChange;
 import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.config.Settings;
 import io.etcdaws.platform.etcd.client.MaintenanceClient;
 import io.etcdaws.platform.jobs.JobRunner;
@@ -93,6 +96,12 @@ public final class JobRegistry implements RoundListener {
         public void codeFailedToLoad() {
             reports.codeFailedToLoad();
         }
+
+        private String write(RecordChange change, Observation seen) throws CommandFailedException, IOException {
+            try (RestorePortsProvider access = restores.get()) {
+                return access.write(change, seen);
+            }
+        }
     }
 
     static final List<JobEntry<?>> ALL = List.of(
@@ -131,7 +140,8 @@ public final class JobRegistry implements RoundListener {
             JobEntry.of("quota", it -> new QuotaReaderJob(it, it.local().disk(), it.reports()::quota)),
             JobEntry.of(DiskSpaceJob.NAME, it -> new DiskSpaceJob(it, it.local().disk())),
             JobEntry.of("leader", it -> new SlowLeaderJob(it, it.reports())),
-            JobEntry.of("backup-location", it -> new BackupLocationJob(it, it.restores())));
+            JobEntry.of("backup-location", it -> new BackupLocationJob(it, it.restores())),
+            JobEntry.of("mark-member", it -> new MarkMemberJob(it, it.local().entries(), it::write)));
 
     /** A proxy runs these jobs instead of those of a member. */
     static final List<JobEntry<?>> OF_PROXY = List.of(

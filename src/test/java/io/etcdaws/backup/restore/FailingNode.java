@@ -12,6 +12,7 @@ import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
+import io.etcdaws.model.RecordChange;
 import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
@@ -19,7 +20,6 @@ import io.etcdaws.model.aws.InstanceState;
 import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
-import io.etcdaws.model.tag.BackupLocationsTag;
 import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.datadir.EtcdSnapshotTool;
 import io.etcdaws.platform.etcd.EtcdException;
@@ -244,7 +244,7 @@ final class FailingNode extends NodeWithKeys implements RestorePortsProvider {
     }
 
     @Override
-    public String noteBackupLocations(BackupLocationsTag locations, Observation seen) {
+    public String write(RecordChange change, Observation seen) {
         throw new UnsupportedOperationException("no member serves in these tests");
     }
 

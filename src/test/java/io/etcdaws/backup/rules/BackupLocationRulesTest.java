@@ -4,14 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.Samples;
-import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.DataDirectory;
+import io.etcdaws.model.GroupRecord;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.tag.BackupLocationsTag;
-import io.etcdaws.model.tag.FoundersTag;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,7 +24,7 @@ class BackupLocationRulesTest {
     private static final String OWN = "s3://own/";
 
     private static BackupLocationsTag tag(String value) {
-        return BackupLocationsTag.in(Map.of("etcd-aws:backup", value), "etcd-aws:cluster-id");
+        return BackupLocationsTag.parse(value);
     }
 
     private static Observation seen(String value, boolean serves) {
@@ -33,12 +32,8 @@ class BackupLocationRulesTest {
                 "etcd",
                 2,
                 List.of(Samples.instance(1), Samples.instance(2)),
-                Optional.of(ClusterTag.parse("c1")),
+                GroupRecord.in(Map.of("etcd-aws:cluster-id", "c1", "etcd-aws:backup", value)),
                 Map.of(),
-                Optional.empty(),
-                tag(value),
-                FoundersTag.NONE,
-                ScalingGroup.TagKeys.DEFAULT,
                 Set.of());
         PeerState own = serves
                 ? Samples.serving(

@@ -17,17 +17,15 @@ import io.etcdaws.backup.rules.ChangeFileName;
 import io.etcdaws.backup.store.DirectoryStore;
 import io.etcdaws.backup.store.FaultyStore;
 import io.etcdaws.backup.store.SnapshotStore;
-import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.EarlierBackup;
+import io.etcdaws.model.GroupRecord;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.SnapshotId;
 import io.etcdaws.model.read.ReadResult.Absent;
 import io.etcdaws.model.read.ReadResult.Known;
-import io.etcdaws.model.tag.BackupLocationsTag;
-import io.etcdaws.model.tag.FoundersTag;
 import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.aws.AwsCallException;
 import io.etcdaws.platform.etcd.MemberSnapshot;
@@ -241,18 +239,7 @@ class SharedLocationTest {
     }
 
     private ScalingGroup group(String key) {
-        Optional<ClusterTag> tag = Optional.ofNullable(tags.get(key)).map(ClusterTag::parse);
-        return new ScalingGroup(
-                "etcd",
-                1,
-                List.of(Samples.instance(1)),
-                tag,
-                Map.of(),
-                Optional.empty(),
-                BackupLocationsTag.NONE,
-                FoundersTag.NONE,
-                ScalingGroup.TagKeys.in(tags, key),
-                Set.of());
+        return new ScalingGroup("etcd", 1, List.of(Samples.instance(1)), GroupRecord.in(tags, key), Map.of(), Set.of());
     }
 
     private Observation seen(String key) {

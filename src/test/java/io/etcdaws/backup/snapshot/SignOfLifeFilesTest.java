@@ -11,7 +11,7 @@ import io.etcdaws.backup.restore.rules.recovery.MemberPlacement;
 import io.etcdaws.backup.restore.rules.recovery.SignOfLife;
 import io.etcdaws.backup.rules.BackupOwnershipRules;
 import io.etcdaws.backup.store.DirectoryStore;
-import io.etcdaws.model.ScalingGroup;
+import io.etcdaws.model.GroupRecord;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.MemberId;
@@ -60,7 +60,7 @@ class SignOfLifeFilesTest {
         files().write(sign(0, 5), List.of(VOTER));
         files().write(other, List.of(LEARNER));
         BackupOwnershipRules owner = new BackupOwnershipRules(
-                ScalingGroup.TagKeys.in(Map.of("events", "e1"), "main"), Optional.empty(), Set.of());
+                GroupRecord.in(Map.of("events", "e1"), "main").keys(), Optional.empty(), Set.of());
         SignOfLifeFiles own = new SignOfLifeFiles(
                 new GroupBackupLocation(new DirectoryStore(location), "etcd").ownedBy(owner), maxLoss);
 

@@ -20,6 +20,7 @@ import io.etcdaws.model.check.HealthCheckName;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalDouble;
+import java.util.OptionalLong;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -229,7 +230,8 @@ class StuckClusterTest {
                         false,
                         Optional.empty(),
                         Optional.empty(),
-                        new StoppedEtcdExamination.Notes(0, false, Optional.empty(), false)));
+                        new StoppedEtcdExamination.Notes(0, false, Optional.empty(), false),
+                        OptionalLong.empty()));
 
         String said = problems(seen, scene, HealthCheckName.CLUSTER, HealthCheckName.NODES)
                 .toString();

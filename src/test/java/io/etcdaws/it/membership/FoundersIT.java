@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -109,6 +110,53 @@ class FoundersIT extends WholeProgramTest {
             assertFalse(Files.exists(node.peersFile()));
         }
         group.node(2).onceSucceeds();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aLateFounderThatHasLostItsDiskDoesNotVoteForOneThatMissedItsStart(boolean alsoRootVolume) {
+        LabGroup group = groupOf(3);
+        group.nodes().forEach(LabNode::knowingItsData);
+        LabNode intact = group.node(0);
+        LabNode behind = group.node(1);
+        LabNode late = group.node(2);
+        formAndWrite(List.of(intact, behind));
+        behind.killEtcd();
+        // A founder that has never run gives the quorum.
+        late.decideAndStartEtcd();
+        LabGroup.awaitHealthy(List.of(intact, late));
+        intact.etcdctl("put", "key", "later").succeeded();
+        List.of(intact, late).forEach(LabNode::killEtcd);
+        late.wipeData();
+        if (alsoRootVolume) {
+            Processes.run("rm " + late.peersFile() + "*");
+        }
+        behind.decideAndStartEtcd();
+        Awaitility.await("the peer port")
+                .untilAsserted(() -> Processes.run("curl -sSf " + behind.peerUrl() + "/members"));
+
+        assertEnds(REFUSED, "the cluster to regain quorum", late.run("--once", "--timeout", "10s"));
+
+        intact.decideAndStartEtcd();
+        LabGroup.awaitHealthy(List.of(intact, behind));
+        assertEquals("later", valueOn(behind));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {46, 49})
+    void aGroupWithManyTagsFormsOnceTheAdvisedRoomIsMade(int tags) {
+        LabGroup group = groupOf(3);
+        group.nodes().forEach(LabNode::knowingItsData);
+        IntStream.range(group.cloud().tags().size(), tags)
+                .forEach(number -> group.cloud().tag("team-" + number, "a"));
+        if (tags == 49) {
+            group.nodes().forEach(node -> assertEnds(REFUSED, "tags", node.run("--once")));
+            IntStream.range(40, tags).forEach(number -> group.cloud().untag("team-" + number));
+        }
+
+        formAndWrite(group.nodes());
+
+        assertEquals("kept", valueOn(group.node(2)));
     }
 
     @Test

@@ -30,7 +30,14 @@ class OnceAloneIT extends WholeProgramTest {
     }
 
     private static LabNode join(LabGroup group) {
-        LabNode node = group.launch().knowingItsData();
+        return join(group.launch().knowingItsData());
+    }
+
+    private static LabNode launchLearner(LabGroup group) {
+        return group.launch().knowingItsData().with("ETCD_AWS_MEMBERSHIP_JOIN_AS", "learner");
+    }
+
+    private static LabNode join(LabNode node) {
         node.decideAndStartEtcd();
         awaitServing(node);
         return node;
@@ -50,20 +57,29 @@ class OnceAloneIT extends WholeProgramTest {
     }
 
     @Test
-    void eachJoinPromotesTheNodeThatWasLaunchedBeforeIt() {
+    void eachNodeServesClientsAlthoughItIsLaunchedBeforeAnOldOneIsTerminated() {
         LabGroup group = serving(3);
         List<LabNode> old = List.copyOf(group.nodes());
         List<LabNode> fresh = new ArrayList<>();
 
         for (LabNode leaving : old) {
             fresh.add(join(group));
-            fresh.subList(0, fresh.size() - 1).forEach(node -> assertEquals(node.id(), roleOf(node, leaving)));
+            awaitWrite(fresh.getLast());
             leaving.terminate();
-            awaitWrite(fresh.size() > 1 ? fresh.getFirst() : old.get(1));
+            awaitWrite(fresh.getLast());
         }
-        fresh.get(2).onceSucceeds();
 
-        LabGroup.awaitMembers(fresh);
+        fresh.forEach(node -> assertEquals(node.id(), roleOf(node, fresh.getFirst())));
+    }
+
+    @Test
+    void aJoinWhoseEtcdNeverStartsCostsNoQuorum() {
+        LabGroup group = serving(3);
+
+        group.launch().knowingItsData().onceSucceeds();
+
+        assertEquals(4, LabGroup.members(group.node(0)).size());
+        awaitWrite(group.node(0));
     }
 
     @Test
@@ -86,7 +102,7 @@ class OnceAloneIT extends WholeProgramTest {
     @Test
     void aSickLearnerNeitherVotesNorBlocksAJoin() {
         LabGroup group = serving(3);
-        LabNode sick = join(group);
+        LabNode sick = join(launchLearner(group));
         sick.killEtcd();
         group.node(2).terminate();
         awaitWrite(group.node(0));
@@ -101,9 +117,9 @@ class OnceAloneIT extends WholeProgramTest {
     @Test
     void aNodeThatNeedsThePlaceOfASickLearnerTakesItAfterAWhile() {
         LabGroup group = serving(3);
-        LabNode sick = join(group);
+        LabNode sick = join(launchLearner(group));
         sick.killEtcd();
-        LabNode next = group.launch().knowingItsData();
+        LabNode next = launchLearner(group);
 
         assertEnds(ExitCode.TIMED_OUT.code(), "to become a voter", next.run("--once", "--timeout", "6s"));
         next.with("ETCD_AWS_MEMBERSHIP_REMOVE_AFTER", "1s").decideAndStartEtcd();

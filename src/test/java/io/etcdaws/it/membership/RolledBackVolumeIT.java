@@ -9,26 +9,24 @@ import io.etcdaws.it.LabNode;
 import io.etcdaws.it.LiveGroup;
 import io.etcdaws.it.Processes;
 import io.etcdaws.it.ProgramLogs;
+import io.etcdaws.it.RestoringTest;
 import io.etcdaws.it.WholeProgramTest;
+import io.etcdaws.sandbox.aws.EmulatedOutage;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A data volume is put back from an earlier snapshot of it, or emptied. The root volume, with the peers file, stays. */
+/** A data volume is put back from an earlier snapshot of it, or emptied. The root volume, with the peers file, stays unless a test says otherwise. */
 @Tag("rollback")
 class RolledBackVolumeIT extends WholeProgramTest {
     private static final int WRITES = 10;
-
-    /** What a node with a rolled-back volume tells the operator. */
-    private record Advice(LabNode node, long lastEntry, String command) {}
 
     @Test
     void aRolledBackMemberDoesNotVoteForOneThatLacksWrites() {
@@ -43,8 +41,54 @@ class RolledBackVolumeIT extends WholeProgramTest {
 
         behind.machine().boot();
         bootWithSnapshot(rolledBack);
-        awaitAdvice(rolledBack);
+        awaitHeldBack(rolledBack);
         intact.machine().boot();
+
+        live.running().forEach(node -> assertEquals(WRITES, lateKeysOn(node)));
+    }
+
+    @Test
+    void aMemberWhoseNotesWentBackWithItsDataDoesNotVoteEither() {
+        LiveGroup live = live(groupOf(3), _ -> {}).formed();
+        live.withoutInvariants();
+        LabNode intact = live.running().get(0);
+        LabNode rolledBack = live.running().get(1);
+        LabNode behind = live.running().get(2);
+        Path notes = directory.resolve("notes");
+        Processes.run("mkdir %s && cp -a %s* %1$s".formatted(notes, rolledBack.peersFile()));
+        snapshotVolume(rolledBack);
+        behind.machine().powerOff();
+        write(List.of(intact, rolledBack));
+        shutDown(rolledBack);
+        intact.machine().powerOff();
+
+        Processes.run("rm %s*; cp -a %s/* %s"
+                .formatted(rolledBack.peersFile(), notes, rolledBack.peersFile().getParent()));
+        behind.machine().boot();
+        bootWithSnapshot(rolledBack);
+        awaitHeldBack(rolledBack);
+        intact.machine().boot();
+
+        live.running().forEach(node -> assertEquals(WRITES, lateKeysOn(node)));
+    }
+
+    /** systemd ends both services at once. */
+    private static void shutDown(LabNode node) {
+        List<Process> services = Stream.of(node.machine().etcd(), node.machine().periodic())
+                .flatMap(service -> service.disable().stream())
+                .toList();
+        services.forEach(Process::destroy);
+        services.forEach(service -> service.onExit().join());
+    }
+
+    @Test
+    void theClusterReturnsAfterAPowerFailureWhileAwsDoesNotAnswer() {
+        LiveGroup live = live(groupOf(3), _ -> {}).formed();
+        live.withoutInvariants();
+        writeAndLosePower(live.running());
+        live.aws().failApis(_ -> EmulatedOutage.GARBAGE);
+
+        live.running().forEach(node -> node.machine().boot());
 
         live.running().forEach(node -> assertEquals(WRITES, lateKeysOn(node)));
     }
@@ -75,7 +119,7 @@ class RolledBackVolumeIT extends WholeProgramTest {
     }
 
     @Test
-    void theAdvisedStepsAcceptARollbackOfAllVolumesToDifferentMoments() {
+    void aRestoreOnTheNewestVolumeAcceptsARollbackOfAllVolumes() {
         LiveGroup live = live(groupOf(3), _ -> {}).formed();
         live.withoutInvariants();
         List<LabNode> nodes = live.running();
@@ -85,15 +129,11 @@ class RolledBackVolumeIT extends WholeProgramTest {
         }
         writeAndLosePower(nodes);
         nodes.forEach(this::bootWithSnapshot);
-        List<Advice> byEntry = nodes.stream()
-                .map(RolledBackVolumeIT::awaitAdvice)
-                .sorted(Comparator.comparingLong(Advice::lastEntry).reversed())
-                .toList();
+        nodes.forEach(RolledBackVolumeIT::awaitHeldBack);
 
-        Processes.run(byEntry.get(0).command());
-        Processes.run(byEntry.get(2).command());
-        assertEquals(nodes.size(), lateKeysOn(byEntry.get(0).node()));
-        Processes.run(byEntry.get(1).command());
+        nodes.getLast()
+                .run("snapshot", "restore", "latest", "--accept-data-loss", "--yes")
+                .succeeded();
 
         nodes.forEach(node -> assertEquals(nodes.size(), lateKeysOn(node)));
     }
@@ -108,8 +148,15 @@ class RolledBackVolumeIT extends WholeProgramTest {
         writeAndLosePower(List.of(node));
         bootWithSnapshot(node);
 
-        Processes.run(
-                awaitAdvice(node, "If this is the only member, .* instead").command());
+        String advice = Awaitility.await("the advice")
+                .until(
+                        () -> ProgramLogs.messages(node)
+                                .filter(it -> it.contains("rolled back") && it.contains("snapshot restore"))
+                                .findFirst(),
+                        Optional::isPresent)
+                .orElseThrow();
+
+        node.run(RestoringTest.adviceIn(advice, "--yes")).succeeded();
 
         assertEquals(1, lateKeysOn(node));
     }
@@ -128,11 +175,15 @@ class RolledBackVolumeIT extends WholeProgramTest {
         node.machine().boot();
     }
 
-    private static void writeAndLosePower(List<LabNode> nodes) {
+    private static void write(List<LabNode> nodes) {
         LabGroup.awaitHealthy(nodes);
         for (int key = 0; key < WRITES; key++) {
             nodes.getFirst().etcdctl("put", "late/" + key, "value").succeeded();
         }
+    }
+
+    private static void writeAndLosePower(List<LabNode> nodes) {
+        write(nodes);
         double written = EtcdGateway.metric(nodes.getFirst(), "etcd_server_proposals_applied_total");
         for (LabNode node : nodes) {
             Path note = Path.of(node.peersFile() + ".entry");
@@ -144,22 +195,9 @@ class RolledBackVolumeIT extends WholeProgramTest {
     }
 
     /** Waits until the start of etcd is held back. */
-    private static Advice awaitAdvice(LabNode node) {
+    private static void awaitHeldBack(LabNode node) {
         Pattern held = Pattern.compile("waiting up to .* for the other members to have a quorum");
         Awaitility.await("--once").until(() -> ProgramLogs.messages(node).anyMatch(held.asPredicate()));
-        return awaitAdvice(node, "when the cluster serves");
-    }
-
-    private static Advice awaitAdvice(LabNode node, String beforeCommand) {
-        Pattern advice = Pattern.compile("(?s)log ends at entry (\\d+).*" + beforeCommand + ":\n  (rm \\S+entry)");
-        MatchResult found = Awaitility.await("the advice")
-                .until(
-                        () -> ProgramLogs.messages(node)
-                                .flatMap(line -> advice.matcher(line).results())
-                                .findFirst(),
-                        Optional::isPresent)
-                .orElseThrow();
-        return new Advice(node, Long.parseLong(found.group(1)), found.group(2));
     }
 
     private static long lateKeysOn(LabNode node) {

@@ -12,6 +12,7 @@ import io.etcdaws.it.ProgramLogs;
 import io.etcdaws.it.Tools;
 import io.etcdaws.it.WholeProgramTest;
 import io.etcdaws.released.Release;
+import java.time.Duration;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -73,6 +74,32 @@ class UnreachableMemberIT extends WholeProgramTest {
 
         assertStaysOutUntilTheFirewallOpens(live, node, "learner " + node.id());
         live.verify();
+    }
+
+    @Test
+    void aNodeWhoseClientPortAloneIsClosedDoesNotGiveItselfTheVote() {
+        LiveGroup live =
+                live(groupOf(2), UnreachableMemberIT::setUp).withoutWrites().formed();
+        live.group().cloud().setDesired(3);
+        live.enableHooks();
+        LabNode node = live.group().launch().behindFirewall();
+        Firewall.closeClientPort(node);
+        try {
+            live.join(node);
+            Awaitility.await("the reason")
+                    .until(() -> ProgramLogs.messages(node)
+                            .anyMatch(it -> it.contains("reaches this member's client port")));
+            // This is longer than the node would wait for its turn.
+            Awaitility.await("no vote")
+                    .during(Duration.ofSeconds(25))
+                    .until(() -> LabGroup.members(live.group().node(0))
+                            .get(node.peerUrl())
+                            .equals("learner " + node.id()));
+            assertEquals("Pending:Wait", live.lifecycle(node));
+        } finally {
+            Firewall.heal(node);
+        }
+        awaitInService(live, node);
     }
 
     @Test

@@ -38,9 +38,7 @@ class HighestLogIndexFileTest {
         file().note(OWN, 42);
 
         assertEquals("c1 ffffffffffffffff 42\n", Files.readString(path));
-        assertEquals(
-                Optional.of(new StoppedMemberData.Noted(42, Optional.empty(), path.toString())),
-                file().read(OWN, false));
+        assertEquals(Optional.of(new StoppedMemberData.Noted(42, Optional.empty())), file().read(OWN, false));
         assertEquals(Optional.of(OWN), file().member());
     }
 

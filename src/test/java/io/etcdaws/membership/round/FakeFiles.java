@@ -1,5 +1,6 @@
 package io.etcdaws.membership.round;
 
+import io.etcdaws.Samples;
 import io.etcdaws.membership.peersfile.PeersFileParser;
 import io.etcdaws.membership.round.ports.LocalFiles;
 import io.etcdaws.model.CustomNamePlacements;
@@ -7,6 +8,7 @@ import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.EarlierStart;
 import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.StoppedEtcdExamination;
+import io.etcdaws.model.StoppedMemberData;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.check.Finding;
 import io.etcdaws.model.etcd.ClusterId;
@@ -56,7 +58,8 @@ final class FakeFiles implements LocalFiles {
                 false,
                 Optional.empty(),
                 Optional.empty(),
-                new StoppedEtcdExamination.Notes(0, byOnce, Optional.empty(), false));
+                new StoppedEtcdExamination.Notes(0, byOnce, Optional.empty(), false),
+                OptionalLong.empty());
     }
 
     @Override
@@ -80,8 +83,10 @@ final class FakeFiles implements LocalFiles {
     }
 
     @Override
-    public boolean hasShortLog() {
-        return hasShortLog;
+    public Optional<StoppedMemberData> stoppedData() {
+        return Optional.of(new StoppedMemberData(
+                        new DataDirectory.Identity(Samples.A.id(), Samples.CLUSTER), 1, 2, "", false, Optional.empty()))
+                .filter(_ -> hasShortLog);
     }
 
     @Override

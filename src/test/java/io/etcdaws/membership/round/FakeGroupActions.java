@@ -3,10 +3,11 @@ package io.etcdaws.membership.round;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.etcdaws.Calls;
+import io.etcdaws.model.GroupRecord;
+import io.etcdaws.model.ObservationText;
+import io.etcdaws.model.RecordChange;
 import io.etcdaws.model.aws.LifecycleTransition;
 import io.etcdaws.model.aws.LocalNode;
-import io.etcdaws.model.etcd.ClusterId;
-import io.etcdaws.model.etcd.InitialCluster;
 import io.etcdaws.platform.aws.GroupActions;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -33,13 +34,18 @@ final class FakeGroupActions implements GroupActions {
     }
 
     @Override
-    public CompletionStage<String> record(LocalNode node, String group, String tag) {
-        return acceptsTags ? CompletableFuture.completedFuture("tagged") : calls.ask("record " + tag);
-    }
-
-    @Override
-    public CompletionStage<String> recordFounder(LocalNode node, String group, InitialCluster file, ClusterId cluster) {
-        return record(node, group, "founder of " + cluster);
+    public CompletionStage<String> write(LocalNode node, String group, RecordChange change) {
+        return switch (change.part()) {
+            case CLUSTER, FOUNDERS, MARK ->
+                acceptsTags
+                        ? CompletableFuture.completedFuture("tagged")
+                        : calls.ask((change.part() == GroupRecord.Part.CLUSTER
+                                        ? "record "
+                                        : ObservationText.name(change.part()) + " ")
+                                + change.value());
+            case BACKUP, PAUSE, PAUSE_SEEN ->
+                calls.ask("set " + change.keyBeside("etcd-aws:cluster-id") + "=" + change.value());
+        };
     }
 
     @Override
@@ -55,10 +61,5 @@ final class FakeGroupActions implements GroupActions {
     @Override
     public CompletionStage<Boolean> hasTerminateHook(LocalNode node, String group) {
         return calls.ask("has terminate hook").thenApply(Boolean::parseBoolean);
-    }
-
-    @Override
-    public CompletionStage<String> setTag(LocalNode node, String group, String key, String value) {
-        return calls.ask("set " + key + "=" + value);
     }
 }

@@ -11,6 +11,7 @@ import io.etcdaws.model.ActionResults;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.tag.MemberMark;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.aws.AwsCallException;
 import io.etcdaws.platform.aws.AwsFailures;
@@ -63,16 +64,23 @@ class GroupTaggerTest extends ActorFixture {
     }
 
     @ParameterizedTest
-    @CsvSource({"true, REFUSED", "false, GROUP_CALLED"})
-    void aFounderWaitsForItsTagUnlessTheRoleMayNotWriteIt(boolean mayPass, Ending ending) {
+    @CsvSource({
+        "FORM_NEW_CLUSTER, true, REFUSED",
+        "FORM_NEW_CLUSTER, false, GROUP_CALLED",
+        "START_AS_ADDED_MEMBER, true, GROUP_CALLED"
+    })
+    void onlyAFounderWaitsForItsMarkAndOnlyIfTheRoleMayWriteIt(Rule rule, boolean mayPass, Ending ending) {
         Scene scene = Scene.of("a").nodes("a not-serving");
-        var file = ((Decision.WritePeersFile) scene.decide()).content();
+        var decision = new Decision.WritePeersFile(
+                ((Decision.WritePeersFile) scene.decide()).content(), rule.because("a reason"));
+        MemberMark mark =
+                MemberMark.beforeStart(scene.observation().self().id(), ClusterId.parseHex("f0"), Optional.empty());
         spawn(GroupTagger.create(ports(Mode.ONCE), groupActions, answers.ref()))
-                .tell(new GroupTagger.RecordFounder(
-                        file, ClusterId.parseHex("f0"), scene.observation(), outcome.ref()));
+                .tell(new GroupTagger.Mark(
+                        new GroupTagger.FirstStart(mark, decision, scene.observation()), outcome.ref()));
 
         groupActions
-                .asked("record founder of f0")
+                .asked("mark i-0000000a f0")
                 .completeExceptionally(
                         mayPass
                                 ? AwsFailures.passing("CreateOrUpdateTags")

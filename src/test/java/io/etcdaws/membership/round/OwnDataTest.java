@@ -191,7 +191,8 @@ final class OwnDataTest extends ReconcilerFixture {
                 true,
                 Optional.empty(),
                 Optional.empty(),
-                new StoppedEtcdExamination.Notes(0, false, Optional.empty(), false));
+                new StoppedEtcdExamination.Notes(0, false, Optional.empty(), false),
+                OptionalLong.empty());
         startWithTag("c1");
         identified();
         scanFails(Kind.UNREACHABLE);
@@ -242,6 +243,7 @@ final class OwnDataTest extends ReconcilerFixture {
     @ParameterizedTest
     @CsvSource({"empty, true", "empty ran-as a, false"})
     void withoutItsDataAMemberStartsBesideNoQuorumOnlyIfItHasNeverRunHere(String data, boolean starts) {
+        groupActions.acceptsTags = true;
         files.data = DataDirectory.EMPTY;
         files.found = Lines.data(data).examination();
         List<Member> outdated = List.of(Lines.member("a never-started"), Samples.B, Samples.C);

@@ -324,7 +324,7 @@ class ReconcilerTest extends ReconcilerFixture {
                 List.of(new InitialCluster.Entry("i-0000000a", "http://10.0.0.1:2380")),
                 BootstrapIdCalculator.token("etcd-cluster", List.of("i-0000000a"), Optional.empty()),
                 false));
-        var recorded = groupActions.asked("record founder of " + founders);
+        var recorded = groupActions.asked("founders i-0000000a=10.0.0.1");
         assertEquals(List.of("founding noted"), files.done);
         groupActions.expectNone();
         recorded.complete("tagged");
@@ -332,6 +332,9 @@ class ReconcilerTest extends ReconcilerFixture {
         writer.expectNoMessage(Duration.ZERO);
 
         tagged.complete("tagged");
+        var marked = groupActions.asked("mark i-0000000a " + founders);
+        writer.expectNoMessage(Duration.ZERO);
+        marked.complete("tagged");
 
         expectWrite(State.NEW);
     }

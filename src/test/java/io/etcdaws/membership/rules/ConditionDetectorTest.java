@@ -65,12 +65,11 @@ class ConditionDetectorTest {
     }
 
     @Test
-    void afterARollbackOfAllVolumesTheLongestLogIsToStartFirstAndWithOnlyAMajority() {
+    void afterARollbackOfAllVolumesOnlyARestoreIsAdvised() {
         Scene scene = scene("a voter not-serving", "b voter not-serving", "c voter not-serving")
                 .data("member 1 of c1 short_log rolled-back");
 
-        has(Kind.BAD_DATA, "must not start", "Begin on the node whose log ends at the highest entry", scene);
-        has(Kind.BAD_DATA, "must not start", "only until a majority", scene);
+        has(Kind.BAD_DATA, "must not start", "snapshot restore latest", scene);
     }
 
     @Test

@@ -7,11 +7,15 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.membership.rules.decision.Decision;
+import io.etcdaws.membership.rules.marks.MarkRules;
 import io.etcdaws.model.EarlierStart;
+import io.etcdaws.model.GroupRecord;
 import io.etcdaws.model.Observation;
+import io.etcdaws.model.RecordChange;
 import io.etcdaws.model.etcd.StartNote;
 import io.etcdaws.model.tag.FoundersTag;
 import io.etcdaws.platform.config.Defaults;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -36,13 +40,14 @@ class FounderRulesTest {
                 .orElse("none");
     }
 
-    private static FoundersTag writtenBy(Scene scene) {
-        var decision = assertInstanceOf(Decision.WritePeersFile.class, scene.decide());
-        var cluster = new GroupTagRules(scene.observation(), scene.policy())
-                .foundedBy(decision)
+    /** Returns the record after this node has formed its cluster. */
+    private static GroupRecord writtenBy(Scene scene) {
+        GroupTagRules rules = new GroupTagRules(scene.observation(), scene.policy());
+        RecordChange list = RecordChange.of(rules.foundersBefore(scene.decide()).orElseThrow());
+        RecordChange mark = new MarkRules(scene.observation())
+                .toWrite(rules.markBefore(scene.decide()).orElseThrow())
                 .orElseThrow();
-        return FoundersTag.in(
-                FoundersTag.toWrite("key", scene.observation().self().id(), decision.content(), cluster), "key");
+        return GroupRecord.in(Map.of(list.keyBeside("key"), list.value(), mark.keyBeside("key"), mark.value()), "key");
     }
 
     private static String announcement() {
@@ -81,9 +86,10 @@ class FounderRulesTest {
     void theListBesideTheTagSuppliesLostFoundersButProvesNothing(
             String self, String instances, String listed, boolean forms) {
         Scene scene = stopped(self, instances).tag(announcement());
-        FoundersTag list = writtenBy(stopped(listed.substring(0, 1), listed));
-        Observation seen =
-                Defaults.of(scene.observation()).with("group.founders", list).build();
+        FoundersTag list = writtenBy(stopped(listed.substring(0, 1), listed)).founders();
+        Observation seen = Defaults.of(scene.observation())
+                .with("group.record.founders", list)
+                .build();
 
         Decision decision = Decider.decide(seen, scene.policy());
 
@@ -138,7 +144,7 @@ class FounderRulesTest {
         var founding =
                 new EarlierStart.Founding(new StartNote(Optional.empty(), "", "note"), note.equals("untouched"), false);
         Observation seen = Defaults.of(scene.observation())
-                .with("group.founders", writtenBy(stopped(begun, "a b c")))
+                .with("group.record.marks", writtenBy(stopped(begun, "a b c")).marks())
                 .with("files.earlier.founding", Optional.of(founding).filter(_ -> !note.equals("none")))
                 .build();
 

@@ -132,7 +132,8 @@ class HandMadeMembersTest {
                 false,
                 Optional.empty(),
                 Optional.empty(),
-                new StoppedEtcdExamination.Notes(0, true, Optional.empty(), false));
+                new StoppedEtcdExamination.Notes(0, true, Optional.empty(), false),
+                OptionalLong.empty());
 
         String fix = EtcdExitAdvice.in(
                         Scene.of("a").nodes("a not-serving").observation().with(exited))

@@ -196,7 +196,7 @@ public final class Lines {
                         Optional.of(
                                 new FreeDiskSpace(words.contains("disk-full") ? 200_000_000 : Long.MAX_VALUE, true)),
                         words.contains("short_log") || words.contains("lost_entries"),
-                        Optional.of(new StoppedMemberData.Noted(42, Optional.empty(), "/etc/etcd-peers.entry"))
+                        Optional.of(new StoppedMemberData.Noted(42, Optional.empty()))
                                 .filter(_ -> words.contains("rolled-back")),
                         words.contains("other-version")
                                 ? Optional.of(new TrialStartResult(TrialStartResult.Outcome.FAILS, "3.3.27", "panic"))
@@ -208,7 +208,8 @@ public final class Lines {
                                         ? Optional.empty()
                                         : Optional.of(new DataDirectory.Identity(
                                                 memberId(words.get(ranAs + 1)), Samples.CLUSTER)),
-                                confirmed));
+                                confirmed),
+                        OptionalLong.empty());
     }
 
     /**

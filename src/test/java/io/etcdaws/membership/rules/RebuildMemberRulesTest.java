@@ -13,6 +13,7 @@ import io.etcdaws.model.check.Finding;
 import io.etcdaws.platform.config.Defaults;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -239,7 +240,8 @@ class RebuildMemberRulesTest {
                         false,
                         Optional.empty(),
                         Optional.empty(),
-                        new StoppedEtcdExamination.Notes(0, false, Optional.empty(), false)));
+                        new StoppedEtcdExamination.Notes(0, false, Optional.empty(), false),
+                        OptionalLong.empty()));
 
         assertEquals(
                 reported, ConditionDetector.of(seen, scene.policy()).toString().contains("the error \"in use\""));

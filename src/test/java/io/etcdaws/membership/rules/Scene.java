@@ -15,6 +15,7 @@ import io.etcdaws.model.DecisionPolicy.JoinAs;
 import io.etcdaws.model.DecisionPolicy.Periodic;
 import io.etcdaws.model.DecisionPolicy.Role;
 import io.etcdaws.model.EarlierBackup;
+import io.etcdaws.model.GroupRecord;
 import io.etcdaws.model.GroupStability;
 import io.etcdaws.model.LastSnapshotState;
 import io.etcdaws.model.MemberRecord;
@@ -85,6 +86,7 @@ public final class Scene {
     private final Map<String, List<Member>> lists = new HashMap<>();
     private final Map<HostAddress, String> peers = new TreeMap<>();
     private final Map<MemberId, InstanceSighting> sightings = new HashMap<>();
+    private final Map<String, String> marks = new HashMap<>();
     private String groupName = "etcd";
     private Optional<Integer> desired = Optional.empty();
     private Optional<String> tag = Optional.empty();
@@ -159,6 +161,7 @@ public final class Scene {
             case "other-backup" ->
                 backup = new Known<>(
                         new EarlierBackup.OfOtherGroups(ClusterId.parseHex(value), List.of("s3://backups/old")));
+            case "marks" -> mark(name, rest);
             case "notice" -> notice(Lines.choice(TerminationNotice.Kind.class, value));
             case "noticed-for" -> noticedAt = Lines.ago(value);
             case "transferred" -> transferred = Boolean.parseBoolean(value);
@@ -384,6 +387,12 @@ public final class Scene {
                 periodic ? Optional.of(times) : Optional.empty());
     }
 
+    /** Adds the mark of a node, such as {@code c1 3 100 periodic}. */
+    public Scene mark(String node, String text) {
+        marks.put("etcd-aws:founders:" + (marks.size() + 1), Lines.node(node).id() + " " + text);
+        return this;
+    }
+
     public Scene groupName(String name) {
         groupName = name;
         return this;
@@ -399,8 +408,13 @@ public final class Scene {
     }
 
     public Observation observation() {
-        ScalingGroup group =
-                new ScalingGroup(groupName, desired.orElse(instances.size()), instances, tag.map(ClusterTag::parse));
+        ScalingGroup group = new ScalingGroup(
+                groupName,
+                desired.orElse(instances.size()),
+                instances,
+                GroupRecord.in(marks).with(tag.map(ClusterTag::parse)),
+                Map.of(),
+                Set.of());
         Map<HostAddress, PeerState> states = new HashMap<>();
         peers.forEach((address, seen) -> states.put(address, state(address, seen, group)));
         Map<MemberId, InstanceSighting> all = new HashMap<>();

@@ -8,7 +8,6 @@ import io.etcdaws.Samples;
 import io.etcdaws.model.aws.InstanceId;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -22,17 +21,13 @@ class OperatorPauseTest {
         String seen = pause.confirmationWith(node);
         OperatorPause later = new OperatorPause(pause.from().plusSeconds(1), pause.until(), "bob", "", List.of());
 
-        assertTrue(OperatorPause.in(Map.of(OperatorPause.TAG, pause.tag(), OperatorPause.CONFIRMATION_TAG, seen))
-                .orElseThrow()
-                .isConfirmedBy(node));
-        assertEquals(
-                Optional.of(later),
-                OperatorPause.in(Map.of(OperatorPause.TAG, later.tag(), OperatorPause.CONFIRMATION_TAG, seen)));
+        assertTrue(OperatorPause.parse(pause.tag(), seen).orElseThrow().isConfirmedBy(node));
+        assertEquals(Optional.of(later), OperatorPause.parse(later.tag(), seen));
     }
 
     @Test
     void aTagWithoutAnEndIsNoPause() {
-        assertEquals(Optional.empty(), OperatorPause.in(Map.of(OperatorPause.TAG, "for ever and ever")));
+        assertEquals(Optional.empty(), OperatorPause.parse("for ever and ever", ""));
     }
 
     @Test

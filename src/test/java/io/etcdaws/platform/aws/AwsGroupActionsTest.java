@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.ScriptedServer;
+import io.etcdaws.model.ClusterTag;
+import io.etcdaws.model.RecordChange;
 import io.etcdaws.model.aws.LifecycleTransition;
 import io.etcdaws.platform.aws.AwsCallException.Kind;
 import java.util.Iterator;
@@ -26,7 +28,8 @@ class AwsGroupActionsTest extends AwsApiFixture {
 
     private CompletionStage<String> act(String action) {
         return switch (action) {
-            case "CreateOrUpdateTags" -> source().actions().record(NODE, "etcd", "cafe");
+            case "CreateOrUpdateTags" ->
+                source().actions().write(NODE, "etcd", RecordChange.of(ClusterTag.parse("cafe")));
             case COMPLETE -> source().actions().complete(NODE, "etcd", LifecycleTransition.LAUNCHING);
             case HEARTBEAT -> source().actions().hold(NODE, "etcd", LifecycleTransition.LAUNCHING);
             default -> throw new AssertionError(action);

@@ -1,6 +1,8 @@
 package io.etcdaws.simulation.aws;
 
 import io.etcdaws.model.ClusterTag;
+import io.etcdaws.model.GroupRecord;
+import io.etcdaws.model.RecordChange;
 import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
@@ -10,10 +12,7 @@ import io.etcdaws.model.aws.LifecycleTransition;
 import io.etcdaws.model.aws.ScalingProcess;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.HostAddress;
-import io.etcdaws.model.etcd.InitialCluster;
-import io.etcdaws.model.tag.BackupLocationsTag;
 import io.etcdaws.model.tag.FoundersTag;
-import io.etcdaws.model.tag.OperatorPause;
 import io.etcdaws.simulation.Plan.Option;
 import io.etcdaws.simulation.Simulation;
 import io.etcdaws.simulation.Step;
@@ -60,7 +59,7 @@ public final class AwsModel {
 
     private final WarmPoolModel warmPool;
     private final Map<String, String> otherTags = new HashMap<>();
-    private final Map<String, List<InstanceId>> foundersOf = new HashMap<>();
+    private final Map<InstanceId, FoundersTag> listedBy = new HashMap<>();
     private int launched;
 
     /** The desired capacity, in instances. */
@@ -212,25 +211,28 @@ public final class AwsModel {
         changed();
     }
 
-    public void recordFounder(SimulatedInstance founder, InitialCluster file, ClusterId cluster) {
-        otherTags.putAll(FoundersTag.toWrite(ScalingGroup.TagKeys.DEFAULT.own(), founder.id, file, cluster));
-        foundersOf.put(
-                cluster.toString(),
-                file.entries().stream()
-                        .flatMap(it -> InstanceId.fromName(it.name()).stream())
-                        .toList());
-        changed();
+    /** Writes a part of the record other than the cluster's tag. */
+    public void write(SimulatedInstance node, RecordChange change) {
+        setTag(change.keyBeside(group().record().keys().own()), change.value());
+        if (change.part() == GroupRecord.Part.FOUNDERS) {
+            listedBy.put(node.id, FoundersTag.parse(change.value()));
+        }
     }
 
     /** Writes a tag for a node. */
     public void tag(SimulatedInstance announcer, String cluster) {
         tag(cluster);
         ClusterTag written = ClusterTag.parse(cluster);
-        if (!written.forming() || !foundersOf.containsKey(written.cluster())) {
+        FoundersTag listed =
+                listedBy.getOrDefault(announcer.id, group().record().founders());
+        if (!written.forming()
+                || written.restore().isPresent()
+                || listed.founders().isEmpty()) {
             return;
         }
         // The announcer may have seen an earlier group.
-        announcedTo = foundersOf.get(written.cluster());
+        announcedTo =
+                listed.founders().stream().map(FoundersTag.Founder::instance).toList();
         if (foundersToLose > 0) {
             List<SimulatedInstance> lost = Stream.concat(Stream.of(announcer), inGroup())
                     .distinct()
@@ -593,12 +595,8 @@ public final class AwsModel {
                         "etcd",
                         desired * weight,
                         instances,
-                        tag.or(() -> founders),
+                        GroupRecord.in(otherTags).with(tag.or(() -> founders)),
                         weights,
-                        OperatorPause.in(otherTags),
-                        BackupLocationsTag.in(otherTags, ScalingGroup.TagKeys.DEFAULT.own()),
-                        FoundersTag.in(otherTags, ScalingGroup.TagKeys.DEFAULT.own()),
-                        ScalingGroup.TagKeys.DEFAULT,
                         Set.copyOf(suspended))));
         while (history.size() > 1 && history.getFirst().at() < world.time.now() - 2 * REMEMBERED) {
             history.removeFirst();

@@ -1,5 +1,6 @@
 package io.etcdaws.simulation.program;
 
+import io.etcdaws.model.RecordChange;
 import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
@@ -8,9 +9,7 @@ import io.etcdaws.model.aws.LifecycleState;
 import io.etcdaws.model.aws.LifecycleTransition;
 import io.etcdaws.model.aws.LocalNode;
 import io.etcdaws.model.aws.TerminationNotice;
-import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.HostAddress;
-import io.etcdaws.model.etcd.InitialCluster;
 import io.etcdaws.platform.aws.AwsCallException;
 import io.etcdaws.platform.aws.AwsCallException.Kind;
 import io.etcdaws.platform.aws.AwsFailures;
@@ -123,7 +122,19 @@ record AwsPort(Simulation world, Program program) implements GroupSource, GroupA
     }
 
     @Override
-    public CompletionStage<String> record(LocalNode node, String group, String tag) {
+    public CompletionStage<String> write(LocalNode node, String group, RecordChange change) {
+        return switch (change.part()) {
+            case CLUSTER -> writeTag(node, change.value());
+            case FOUNDERS, MARK -> writeAtOnce(change);
+            case BACKUP, PAUSE, PAUSE_SEEN ->
+                act(() -> {
+                    world.aws.write(program.machine, change);
+                    return change.value();
+                });
+        };
+    }
+
+    private CompletionStage<String> writeTag(LocalNode node, String tag) {
         return act(() -> {
             if (world.calls.tagRefused) {
                 throw tagDenied();
@@ -135,8 +146,7 @@ record AwsPort(Simulation world, Program program) implements GroupSource, GroupA
     }
 
     /** Takes no time. A crash before or after it, and a lost answer, happen with the note and the announcement. */
-    @Override
-    public CompletionStage<String> recordFounder(LocalNode node, String group, InitialCluster file, ClusterId cluster) {
+    private CompletionStage<String> writeAtOnce(RecordChange change) {
         if (!program.alive()) {
             return new CompletableFuture<>();
         }
@@ -144,20 +154,12 @@ record AwsPort(Simulation world, Program program) implements GroupSource, GroupA
             program.machine.isUnrecordedFounder = true;
             return CompletableFuture.failedFuture(tagDenied());
         }
-        world.aws.recordFounder(program.machine, file, cluster);
-        return CompletableFuture.completedFuture("the founder is recorded");
+        world.aws.write(program.machine, change);
+        return CompletableFuture.completedFuture(change.value());
     }
 
     private static AwsCallException tagDenied() {
         return AwsFailures.of(Kind.DENIED, "autoscaling:CreateOrUpdateTags was denied");
-    }
-
-    @Override
-    public CompletionStage<String> setTag(LocalNode node, String group, String key, String value) {
-        return act(() -> {
-            world.aws.setTag(key, value);
-            return value;
-        });
     }
 
     @Override

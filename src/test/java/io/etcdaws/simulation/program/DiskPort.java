@@ -149,8 +149,8 @@ record DiskPort(Simulation world, Program program) implements PeersFile, LocalFi
     }
 
     @Override
-    public boolean hasShortLog() {
-        return stopped().filter(StoppedMemberData::hasShortLog).isPresent();
+    public Optional<StoppedMemberData> stoppedData() {
+        return stopped();
     }
 
     private Optional<StoppedMemberData> stopped() {
@@ -177,8 +177,7 @@ record DiskPort(Simulation world, Program program) implements PeersFile, LocalFi
                 : Optional.of(new StoppedMemberData.Noted(
                         entry == null || unread ? 0 : entry,
                         Optional.of(unread ? "the note cannot be read" : "it is no longer on its volume")
-                                .filter(_ -> moved || unread),
-                        "/etc/sysconfig/etcd-peers.entry"));
+                                .filter(_ -> moved || unread)));
     }
 
     private boolean justStarted() {
@@ -208,7 +207,7 @@ record DiskPort(Simulation world, Program program) implements PeersFile, LocalFi
                 stopped().flatMap(data -> DataDamageRules.find(data, trial, error)),
                 error,
                 machine.fileUnwritable ? Optional.empty() : Optional.of(new FreeDiskSpace(Long.MAX_VALUE, true)),
-                hasShortLog(),
+                stopped().filter(StoppedMemberData::hasShortLog).isPresent(),
                 stopped().flatMap(StoppedMemberData::rolledBackFrom),
                 trial,
                 new StoppedEtcdExamination.Notes(
@@ -221,7 +220,8 @@ record DiskPort(Simulation world, Program program) implements PeersFile, LocalFi
                                                 .compareTo(StoppedEtcdExamination.CONFIRMATION_COUNTS_FOR)
                                         < 0)
                                 .isPresent(),
-                        !program.isPeriodic() && !machine.periodic().isEmpty()));
+                        !program.isPeriodic() && !machine.periodic().isEmpty()),
+                stopped().stream().mapToLong(StoppedMemberData::logged).findFirst());
     }
 
     private Instant wallClock() {

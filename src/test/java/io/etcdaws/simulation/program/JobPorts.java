@@ -227,6 +227,14 @@ public final class JobPorts
         program.machine.notedVolume = program.machine.volume;
     }
 
+    @Override
+    public long lastApplied(Identity of) {
+        DataDisk data = program.machine.data;
+        boolean isOwn = data != null && world.plan.dataSeen() && of.equals(new Identity(data.self, data.cluster));
+        long inDatabase = isOwn && data.committed != null ? data.committed.index() : 0;
+        return Math.max(inDatabase, program.machine.notedEntry.getOrDefault(of, 0L));
+    }
+
     private void keepVerdict(OwnDataAgreement verdict) throws IOException {
         DataDisk data = program.machine.data;
         if (!program.alive() || program.machine.fileUnwritable) {

@@ -5,11 +5,12 @@ import io.etcdaws.backup.restore.recovery.RestorePortsProvider;
 import io.etcdaws.backup.restore.rules.PointInTime;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.model.ClusterTag;
+import io.etcdaws.model.GroupRecord;
 import io.etcdaws.model.Observation;
+import io.etcdaws.model.RecordChange;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.LifecycleTransition;
-import io.etcdaws.model.tag.BackupLocationsTag;
 import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.simulation.Simulation;
@@ -103,9 +104,12 @@ final class RecoveryRun extends SimulatedPorts implements RestorePortsProvider {
     }
 
     @Override
-    public String noteBackupLocations(BackupLocationsTag tag, Observation seen) {
-        world.aws.setTag(BackupLocationsTag.keyBeside(seen.group().tagKeys().own()), tag.toString());
-        return "tagged the group with the location of its backup";
+    public String write(RecordChange change, Observation seen) throws CommandFailedException {
+        if (!program.alive() || (world.calls.tagRefused && change.part() == GroupRecord.Part.MARK)) {
+            throw new CommandFailedException(ExitCode.AWS, "autoscaling:CreateOrUpdateTags was denied");
+        }
+        world.aws.write(machine, change);
+        return "tagged the group with " + change.value();
     }
 
     @Override

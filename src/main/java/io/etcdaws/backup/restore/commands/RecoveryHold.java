@@ -2,6 +2,7 @@ package io.etcdaws.backup.restore.commands;
 
 import io.etcdaws.backup.restore.rules.recovery.AutomaticRecoveryRules;
 import io.etcdaws.membership.PausePlan;
+import io.etcdaws.model.RecordChange;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.tag.OperatorPause;
 import io.etcdaws.platform.CommandFailedException;
@@ -27,7 +28,7 @@ record RecoveryHold(CommandSession session, OperatorPause pause) {
         }
 
         try {
-            plan.setTag(OperatorPause.TAG, plan.pause().tag(), session);
+            plan.write(RecordChange.of(plan.pause()), session);
             session.atEnd(new RecoveryHold(session, plan.pause())::release);
             session.say("The automatic recovery waits until this command ends, or until "
                     + plan.pause().until());
@@ -47,7 +48,7 @@ record RecoveryHold(CommandSession session, OperatorPause pause) {
                     .pause()
                     .filter(it -> !it.tag().equals(pause.tag()) && !it.from().isBefore(pause.from()))
                     .isEmpty()) {
-                end.setTag(OperatorPause.TAG, end.pause().tag(), session);
+                end.write(RecordChange.of(end.pause()), session);
             }
         } catch (CommandFailedException e) {
             session.terminal()

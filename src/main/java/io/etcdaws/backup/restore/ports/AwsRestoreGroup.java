@@ -3,6 +3,7 @@ package io.etcdaws.backup.restore.ports;
 import io.etcdaws.membership.ClusterAccess;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.Observation;
+import io.etcdaws.model.RecordChange;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.LifecycleTransition;
@@ -36,7 +37,7 @@ record AwsRestoreGroup(ClusterAccess cluster) implements RestorePorts.Aws {
 
     @Override
     public void writeTag(ClusterTag tag, Observation seen) throws CommandFailedException {
-        cluster.callAws(actions -> actions.record(seen.self(), seen.group().name(), tag.toString()));
+        cluster.callAws(actions -> actions.write(seen.self(), seen.group().name(), RecordChange.of(tag)));
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.etcdaws.backup.restore.recovery;
 import io.etcdaws.backup.jobs.BackupJobContext;
 import io.etcdaws.backup.jobs.BackupJobDependencies;
 import io.etcdaws.backup.rules.BackupLocationRules;
+import io.etcdaws.model.RecordChange;
 import io.etcdaws.model.time.MonotonicTime;
 import io.etcdaws.platform.jobs.Job;
 import java.time.Duration;
@@ -45,7 +46,7 @@ public record BackupLocationJob(BackupJobDependencies dependencies, Supplier<Res
                         context.seen(), location.toString(), context.facts().backupWorks()))
                 .map(tag -> new Work<>(DEADLINE, () -> {
                     try (RestorePortsProvider access = restores.get()) {
-                        log.info("{}", access.noteBackupLocations(tag, context.seen()));
+                        log.info("{}", access.write(RecordChange.of(tag), context.seen()));
                     }
                     return _ -> new State(context.now().plus(BETWEEN_WRITES));
                 }));

@@ -8,8 +8,8 @@ import io.etcdaws.backup.store.DownloadResources;
 import io.etcdaws.backup.store.FetchBudget;
 import io.etcdaws.membership.ClusterAccess;
 import io.etcdaws.model.Observation;
+import io.etcdaws.model.RecordChange;
 import io.etcdaws.model.aws.LifecycleTransition;
-import io.etcdaws.model.tag.BackupLocationsTag;
 import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.cli.Progress;
@@ -72,10 +72,9 @@ public final class PeriodicRestoreAccess implements RestorePortsProvider, Restor
     }
 
     @Override
-    public String noteBackupLocations(BackupLocationsTag tag, Observation seen) throws CommandFailedException {
-        String key = BackupLocationsTag.keyBeside(seen.group().tagKeys().own());
+    public String write(RecordChange change, Observation seen) throws CommandFailedException {
         return cluster.callAws(
-                actions -> actions.setTag(seen.self(), seen.group().name(), key, tag.toString()));
+                actions -> actions.write(seen.self(), seen.group().name(), change));
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.etcdaws.model.EarlierStart;
 import io.etcdaws.model.ObservedFiles;
 import io.etcdaws.model.PeersFileState;
 import io.etcdaws.model.StoppedEtcdExamination;
+import io.etcdaws.model.StoppedMemberData;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.LocalNode;
 import io.etcdaws.model.check.Finding;
@@ -103,8 +104,8 @@ public interface LocalFiles {
      */
     Contents read() throws Unusable;
 
-    /** Returns whether etcd's log has lost entries at its end. etcd would start nevertheless, so this is a reason to examine the data. */
-    boolean hasShortLog();
+    /** Returns where etcd's log and database end, or empty if etcd runs or they cannot be read. etcd itself would start with a short log. */
+    Optional<StoppedMemberData> stoppedData();
 
     /** Starts a scratch etcd with a copy of the data if etcd has just failed with that data. {@link #examine} returns the result. */
     void tryData();
@@ -141,7 +142,7 @@ public interface LocalFiles {
     /** Stores a note. A failure is only logged, because the decision must still be carried out. */
     void note(StartNote.Kind kind, ClusterId cluster, String detail);
 
-    /** Stores the note of a founder, with the present state of the data directory. Fails if the note or the peers file cannot be written. */
+    /** Stores the note of a voter's first start, with the present state of the data directory. Fails if the note or the peers file cannot be written. */
     void noteFounding(InstanceId instance, ClusterId cluster) throws IOException;
 
     /** Deletes a note. A failure is only logged, because the next proof deletes it, too. */

@@ -1,5 +1,6 @@
 package io.etcdaws.membership.rules.advice;
 
+import io.etcdaws.membership.rules.marks.MarkRules;
 import io.etcdaws.model.ClusterFinder;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.Observation;
@@ -87,7 +88,7 @@ public record MissingQuorumAdvice(ClusterView view, Observation seen) {
     }
 
     private boolean hasLostItsData(Member own) {
-        return seen.dataDirectory().isEmpty() && (own.started() || OwnMemberFinder.hasRunHere(own, view, seen));
+        return seen.dataDirectory().isEmpty() && (own.started() || new MarkRules(seen).mayHaveRun(own, view));
     }
 
     private Finding condition(String finding, Fix fix) {

@@ -2,6 +2,7 @@ package io.etcdaws.membership.rules.change;
 
 import io.etcdaws.membership.rules.decision.Decision.ChangeMembership;
 import io.etcdaws.membership.rules.decision.Rule;
+import io.etcdaws.membership.rules.marks.MarkRules;
 import io.etcdaws.model.ClusterFinder;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.MemberRecord;
@@ -42,9 +43,20 @@ public record LearnerRules(ClusterView view, Observation observation) {
 
     public Optional<ChangeMembership> promoteFirstReady() {
         return ours().stream()
-                .filter(learner -> observation.expects(learner) && isFitToVote(learner))
+                .filter(learner ->
+                        observation.expects(learner) && isFitToVote(learner) && !awaitsVoteFromOthers(learner))
                 .findFirst()
                 .map(it -> change(new Promote(it), Rule.PROMOTE_LEARNER, it + " is up to date with the leader"));
+    }
+
+    /**
+     * Returns whether this node leaves the vote of its own learner to another node. Only another node can read the learner through its client port,
+     * as clients will. If the quorum is leaving, that proof cannot be waited for.
+     */
+    public boolean awaitsVoteFromOthers(Member learner) {
+        return OwnMemberFinder.in(view, observation).equals(Optional.of(learner))
+                && !observation.isQuorumLeaving(view)
+                && !new MarkRules(observation).periodicVoters(view).isEmpty();
     }
 
     private boolean keepsQuorum(Member learner) {

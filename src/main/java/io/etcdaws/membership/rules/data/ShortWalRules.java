@@ -17,7 +17,7 @@ import io.etcdaws.model.check.Finding;
 import java.util.Optional;
 
 /**
- * Delays the start of a member whose log ends before its database, or before the entry that is noted beside the peers file, or is on another volume than the noted one. It may have
+ * Delays the start of a member whose log ends before its database, or before the entry in the note beside the peers file or in the group's mark, or is on another volume than the noted one. It may have
  * forgotten entries that it has acknowledged, and its vote could elect a leader that lacks them. That cannot happen once a quorum of other
  * voters has all entries.
  *
@@ -81,25 +81,8 @@ public final class ShortWalRules {
     }
 
     private static Fix fix(Observation observation) {
-        Fix restore = MissingQuorumAdvice.toReplaceBadData(
+        return MissingQuorumAdvice.toReplaceBadData(
                 observation, "accept that the last writes may be lost, and run on this node");
-        return observation
-                .examination()
-                .rolledBackFrom()
-                .map(noted -> restore.then(howToAcceptRollback(observation), ExternalCommand.delete(noted.file())))
-                .orElse(restore);
-    }
-
-    /**
-     * Tells the operator how to accept rolled-back volumes, which are seldom from the same moment. A member can never catch up if the others elect a
-     * leader that lacks its committed entries. The smallest majority needs the vote of the longest log, so its leader has those entries.
-     */
-    private static String howToAcceptRollback(Observation observation) {
-        return MissingQuorumAdvice.isAlone(observation)
-                ? "If this is the only member, and you have rolled back its volume on purpose, delete a file instead"
-                : "If you have rolled back the volumes of all members on purpose, delete a file instead. Begin on the node"
-                        + " whose log ends at the highest entry. Continue only until a majority of the nodes has done it, and on the"
-                        + " other nodes when the cluster serves";
     }
 
     private static String describeWait(Flaw flaw, Observation observation) {

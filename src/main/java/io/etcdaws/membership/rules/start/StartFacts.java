@@ -53,6 +53,10 @@ public record StartFacts(
         PEERS
     }
 
+    public StartFacts {
+        files = group.map(ScalingGroup::record).map(files::judgedBy).orElse(files);
+    }
+
     public static StartFacts of(Observation seen) {
         return new StartFacts(
                 Stage.PEERS,

@@ -125,7 +125,7 @@ class DeadMemberRemovalRulesTest {
             # etcd may run on standby, although it does not answer.
             silent, Standby                   | wait for others                       | more healthy voters
             # Otherwise one wrong answer from AWS could remove a live member.
-            serving, terminated outside 1h 50 | add http://10.0.0.4:2380 as a learner | not a member yet
+            serving, terminated outside 1h 50 | add http://10.0.0.4:2380 as a voter   | not a member yet
             """)
     void aJoiningNodeRemovesNoMemberThatMayLive(String third, String decided, String reason) {
         assertDecides("join-cluster", decided, reason, joining(third));

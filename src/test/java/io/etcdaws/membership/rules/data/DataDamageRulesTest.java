@@ -65,12 +65,7 @@ class DataDamageRulesTest {
             """)
     void aLogThatEndsBeforeTheNotedEntryIsShort(long applied, long noted, @Nullable String evidence) {
         StoppedMemberData data = new StoppedMemberData(
-                OWN,
-                9,
-                applied,
-                "",
-                false,
-                Optional.of(new StoppedMemberData.Noted(noted, Optional.empty(), "peers.entry")));
+                OWN, 9, applied, "", false, Optional.of(new StoppedMemberData.Noted(noted, Optional.empty())));
 
         assertEquals(
                 Optional.ofNullable(evidence).map(it -> new Flaw(Flaw.Kind.SHORT_LOG, OWN, List.of(it))),

@@ -1,0 +1,141 @@
+package io.etcdaws.membership;
+
+import io.etcdaws.membership.peersfile.HighestLogIndexStore;
+import io.etcdaws.membership.rules.marks.MarkRules;
+import io.etcdaws.model.DataDirectory.Identity;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.PeerState;
+import io.etcdaws.model.RecordChange;
+import io.etcdaws.model.tag.MemberMark;
+import io.etcdaws.model.time.MonotonicTime;
+import io.etcdaws.platform.CommandFailedException;
+import io.etcdaws.platform.etcd.MemberStatus;
+import io.etcdaws.platform.files.FileErrors;
+import io.etcdaws.platform.jobs.Job;
+import io.etcdaws.platform.jobs.JobContext;
+import io.etcdaws.platform.jobs.JobDependencies;
+import io.etcdaws.platform.os.Threads;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Keeps the group's mark of this node's voter up to date: each hour, and when etcd or periodic mode stops. {@link MarkRules} decides. */
+public record MarkMemberJob(JobDependencies dependencies, HighestLogIndexStore entries, RecordWriter writer)
+        implements Job<MarkMemberJob.State, JobContext> {
+    private static final Logger log = LoggerFactory.getLogger(MarkMemberJob.class);
+
+    private static final Duration BETWEEN_ENTRIES = Duration.ofHours(1);
+
+    /** AWS can take some seconds to show a new tag. */
+    private static final Duration BETWEEN_WRITES = Duration.ofSeconds(10);
+
+    private static final Duration DEADLINE = Duration.ofMinutes(5);
+
+    /** A process that ends has about two seconds for its jobs. */
+    private static final Duration FOR_LAST_STATUS = Duration.ofMillis(500);
+
+    /** Writes a part of the group's record, blocks, and returns what AWS has done. */
+    public interface RecordWriter {
+        String write(RecordChange change, Observation seen) throws CommandFailedException, IOException;
+    }
+
+    /** {@code stopIsMarked} says whether the mark has the last entry of the stopped etcd. */
+    public record State(MonotonicTime wroteAt, boolean stopIsMarked) {}
+
+    @Override
+    public State initial() {
+        return new State(MonotonicTime.LONG_AGO, false);
+    }
+
+    @Override
+    public Duration retryAfter() {
+        return Duration.ofMinutes(1);
+    }
+
+    @Override
+    public State observed(State state, JobContext context) {
+        return new State(state.wroteAt(), state.stopIsMarked() && isStopped(context.seen()));
+    }
+
+    private static boolean isStopped(Observation seen) {
+        return seen.ownEtcd() instanceof PeerState.NotServing;
+    }
+
+    @Override
+    public Optional<Work<State>> due(State state, JobContext context) {
+        Observation seen = context.seen();
+        MarkRules rules = new MarkRules(seen);
+        if (!context.fresh()) {
+            return Optional.empty();
+        }
+        if (isStopped(seen)) {
+            return rules.toAdvance()
+                    .filter(_ -> !state.stopIsMarked())
+                    .map(mark -> new Work<>(DEADLINE, () -> {
+                        advance(mark, seen);
+                        return it -> new State(it.wroteAt(), true);
+                    }));
+        }
+        return rules.whileServing(context.hasReached(state.wroteAt().plus(BETWEEN_ENTRIES)))
+                .filter(_ -> context.hasReached(state.wroteAt().plus(BETWEEN_WRITES)))
+                .map(mark -> new Work<>(DEADLINE, () -> {
+                    write(mark, seen);
+                    return _ -> new State(context.now(), false);
+                }));
+    }
+
+    @Override
+    public void finish(JobContext last) {
+        MarkRules rules = new MarkRules(last.seen());
+        // The last round may not show the mark that was written after it.
+        MemberMark mark = rules.toAdvance().or(() -> rules.whileServing(false)).orElse(null);
+        try {
+            if (mark != null) {
+                write(
+                        mark.at(
+                                Math.max(
+                                        mark.entry(), askEtcd(mark, last.seen()).orElseGet(() -> lastApplied(mark))),
+                                false),
+                        last.seen());
+            }
+        } catch (CommandFailedException | IOException e) {
+            log.warn("cannot mark the last entry of this member in the group's tags: {}", FileErrors.describe(e));
+        }
+    }
+
+    private Optional<Long> askEtcd(MemberMark mark, Observation seen) {
+        CompletableFuture<Optional<Long>> entry = dependencies
+                .client()
+                .status(dependencies.own(seen))
+                .thenApply(status -> Optional.of(status)
+                        .filter(it -> mark.isOf(it.self(), it.cluster()))
+                        .map(MemberStatus::index))
+                .exceptionally(_ -> Optional.empty())
+                .toCompletableFuture();
+        return Threads.endsWithin(entry, FOR_LAST_STATUS) ? entry.join() : Optional.empty();
+    }
+
+    private long lastApplied(MemberMark mark) {
+        return entries.lastApplied(new Identity(mark.member().orElseThrow(), mark.cluster()));
+    }
+
+    /** The files of a stopped etcd may have been rolled back, so they never lower a mark. */
+    private void advance(MemberMark mark, Observation seen) throws CommandFailedException, IOException {
+        long entry = lastApplied(mark);
+        if (entry > mark.entry()) {
+            write(mark.at(entry, true), seen);
+        }
+    }
+
+    private void write(MemberMark mark, Observation seen) throws CommandFailedException, IOException {
+        RecordChange change = new MarkRules(seen)
+                .toWrite(mark)
+                .orElseThrow(
+                        () -> new IOException("cannot mark this member, so a rollback of its disks would go unnoticed: "
+                                + MarkRules.NO_ROOM + ". Remove some of its tags"));
+        log.debug("{}", writer.write(change, seen));
+    }
+}

@@ -1,0 +1,140 @@
+package io.etcdaws.model;
+
+import io.etcdaws.model.aws.InstanceId;
+import io.etcdaws.model.tag.BackupLocationsTag;
+import io.etcdaws.model.tag.FoundersTag;
+import io.etcdaws.model.tag.MemberMark;
+import io.etcdaws.model.tag.OperatorPause;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * What the group remembers in its tags. It outlives each node and each disk. {@link #in} reads it, and a {@link RecordChange} writes a part.
+ *
+ * @param cluster as the group has it; most rules use {@link ScalingGroup#clusterTag}
+ * @param pause it may be over; see {@link Observation#pause}
+ * @param marks by their places, in ascending order from 1
+ * @param roomForMarks how many more tags the group can get, if each other part of the record keeps its room
+ */
+public record GroupRecord(
+        Optional<ClusterTag> cluster,
+        Optional<OperatorPause> pause,
+        BackupLocationsTag backups,
+        FoundersTag founders,
+        Map<Integer, MemberMark> marks,
+        int roomForMarks,
+        TagKeys keys) {
+    /** AWS's limit for a group. */
+    public static final int MOST_TAGS = 50;
+
+    private static final String DEFAULT_KEY = "etcd-aws:cluster-id";
+
+    /** The parts of the record, with the keys of their tags. */
+    public enum Part {
+        CLUSTER,
+        FOUNDERS,
+        /** The key ends with the place. It is below that of the founders, because each role may write those keys. */
+        MARK,
+        BACKUP,
+        /** A pause holds for all clusters of a group. */
+        PAUSE,
+        PAUSE_SEEN;
+
+        public String keyBeside(String clusterKey) {
+            String prefix = clusterKey.equals(DEFAULT_KEY) ? "etcd-aws" : clusterKey;
+            return switch (this) {
+                case CLUSTER -> clusterKey;
+                case FOUNDERS -> prefix + ":founders";
+                case MARK -> prefix + ":founders:";
+                case BACKUP -> prefix + ":backup";
+                case PAUSE -> OperatorPause.TAG;
+                case PAUSE_SEEN -> OperatorPause.CONFIRMATION_TAG;
+            };
+        }
+    }
+
+    /**
+     * Tells apart the clusters that share a group. Each has a tag with its own key.
+     *
+     * @param own this node's {@code group.cluster-tag}
+     * @param others the group's other tags that name a cluster by its id, by their keys
+     */
+    public record TagKeys(String own, Map<String, ClusterTag> others) {
+        public TagKeys {
+            others = Map.copyOf(others);
+        }
+
+        private static TagKeys in(Map<String, String> tags, String own) {
+            Map<String, ClusterTag> others = new HashMap<>();
+            tags.forEach((key, value) -> {
+                ClusterTag tag = ClusterTag.parse(value);
+                if (!key.equals(own) && tag.hasId()) {
+                    others.put(key, tag);
+                }
+            });
+            return new TagKeys(own, others);
+        }
+    }
+
+    public GroupRecord {
+        marks = Collections.unmodifiableMap(new TreeMap<>(marks));
+    }
+
+    /** Reads the record of a group that has the default {@code group.cluster-tag}. */
+    public static GroupRecord in(Map<String, String> tags) {
+        return in(tags, DEFAULT_KEY);
+    }
+
+    /** Reads the record among all tags of a group. A tag without a value counts as missing. */
+    public static GroupRecord in(Map<String, String> tags, String clusterKey) {
+        long missing = Stream.of(Part.CLUSTER, Part.BACKUP, Part.PAUSE, Part.PAUSE_SEEN)
+                .filter(part -> !tags.containsKey(part.keyBeside(clusterKey)))
+                .count();
+        return new GroupRecord(
+                Optional.of(valueOf(Part.CLUSTER, tags, clusterKey))
+                        .filter(value -> !value.isBlank())
+                        .map(ClusterTag::parse),
+                OperatorPause.parse(valueOf(Part.PAUSE, tags, clusterKey), valueOf(Part.PAUSE_SEEN, tags, clusterKey)),
+                BackupLocationsTag.parse(valueOf(Part.BACKUP, tags, clusterKey)),
+                FoundersTag.parse(valueOf(Part.FOUNDERS, tags, clusterKey)),
+                marksIn(tags, Part.MARK.keyBeside(clusterKey)),
+                MOST_TAGS - tags.size() - (int) missing,
+                TagKeys.in(tags, clusterKey));
+    }
+
+    private static String valueOf(Part part, Map<String, String> tags, String clusterKey) {
+        return tags.getOrDefault(part.keyBeside(clusterKey), "");
+    }
+
+    private static Map<Integer, MemberMark> marksIn(Map<String, String> tags, String prefix) {
+        Map<Integer, MemberMark> marks = new TreeMap<>();
+        for (int place = 1; place <= MOST_TAGS; place++) {
+            Optional<MemberMark> mark =
+                    Optional.ofNullable(tags.get(prefix + place)).flatMap(MemberMark::parse);
+            if (mark.isPresent()) {
+                marks.put(place, mark.get());
+            }
+        }
+        return marks;
+    }
+
+    public GroupRecord with(Optional<ClusterTag> other) {
+        return new GroupRecord(other, pause, backups, founders, marks, roomForMarks, keys);
+    }
+
+    /** Returns the place of an instance's mark. If the instance has several, it keeps the first one up to date. */
+    public Optional<Integer> placeOf(InstanceId instance) {
+        return marks.entrySet().stream()
+                .filter(it -> it.getValue().instance().equals(instance))
+                .map(Map.Entry::getKey)
+                .findFirst();
+    }
+
+    public Optional<MemberMark> markOf(InstanceId instance) {
+        return placeOf(instance).map(marks::get);
+    }
+}
