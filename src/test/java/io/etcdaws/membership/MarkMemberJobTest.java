@@ -29,9 +29,8 @@ class MarkMemberJobTest {
 
     @BeforeEach
     void start() {
-        jobs.client = JobBench.answering(
-                MaintenanceClient.class,
-                Map.of("status", () -> CompletableFuture.failedFuture(new IOException("refused"))));
+        Object refused = CompletableFuture.failedFuture(new IOException("refused"));
+        jobs.client = JobBench.answering(MaintenanceClient.class, Map.of("status", () -> refused));
         HighestLogIndexStore entries =
                 JobBench.answering(HighestLogIndexStore.class, Map.of("lastApplied", () -> onDisk));
         jobs.start(JobEntry.of(

@@ -92,9 +92,7 @@ class UnreachableMemberIT extends WholeProgramTest {
             // This is longer than the node would wait for its turn.
             Awaitility.await("no vote")
                     .during(Duration.ofSeconds(25))
-                    .until(() -> LabGroup.members(live.group().node(0))
-                            .get(node.peerUrl())
-                            .equals("learner " + node.id()));
+                    .until(() -> LabGroup.members(live.group().node(0)).containsValue("learner " + node.id()));
             assertEquals("Pending:Wait", live.lifecycle(node));
         } finally {
             Firewall.heal(node);

@@ -230,8 +230,11 @@ public final class JobPorts
     @Override
     public long lastApplied(Identity of) {
         DataDisk data = program.machine.data;
-        boolean isOwn = data != null && world.plan.dataSeen() && of.equals(new Identity(data.self, data.cluster));
-        long inDatabase = isOwn && data.committed != null ? data.committed.index() : 0;
+        long inDatabase = Optional.ofNullable(data)
+                .filter(it -> world.plan.dataSeen() && of.equals(new Identity(it.self, it.cluster)))
+                .map(it -> it.committed)
+                .map(it -> it.index())
+                .orElse(0);
         return Math.max(inDatabase, program.machine.notedEntry.getOrDefault(of, 0L));
     }
 
