@@ -29,6 +29,11 @@ final class NewGroupSimulationTest {
     }
 
     @Test
+    void twoNewNodesThatCannotReachTheRestoredOneAdviseALookFromThereFirst() {
+        assertEquals(Map.of(), new ParallelRun(52, 1, NewGroupSimulationTest::withOldBackup).failed);
+    }
+
+    @Test
     @Tag("slow")
     void allInvariantsHoldInHundredsOfOtherGroups() {
         assertEquals(Map.of(), new ParallelRun(6, 215, NewGroupSimulationTest::withOldBackup).failed);

@@ -108,7 +108,10 @@ record EtcdChecks(HealthCheckInput input, Observation seen, Metrics metrics, Fin
                     "this node reaches no other node, so a cluster may serve unseen",
                     NodeFaultAdvice.unlessIsolated(toStartMembers(), seen));
         } else if (kind != Kind.NO_CLUSTER || seen.dataDirectory().holdsData()) {
-            found.add(mayHaveLostAllData() ? Kind.CLUSTER_LOST : Kind.CLUSTER_DOWN, SILENT, toStartMembers());
+            found.add(
+                    mayHaveLostAllData() ? Kind.CLUSTER_LOST : Kind.CLUSTER_DOWN,
+                    SILENT,
+                    NodeFaultAdvice.unlessIsolated(toStartMembers(), seen));
         } else if (seen.group().desiredInstances() == 0) {
             found.add(
                     kind,

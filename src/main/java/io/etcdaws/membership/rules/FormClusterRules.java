@@ -345,7 +345,7 @@ public record FormClusterRules(Observation observation, DecisionPolicy policy) {
                 "a member of cluster " + cluster,
                 observation.reachesNoOther()
                         ? toReachAnotherNode().then(repair.after("if all other nodes have failed: "))
-                        : repair,
+                        : NodeFaultAdvice.unlessIsolated(repair, observation),
                 reason);
     }
 

@@ -48,7 +48,7 @@ public record NodeFaultAdvice(InstanceState machine, PeerState etcd, Observation
             .at(Fix.Machine.ONE)
             .then("if it does, check the network between this node and the others");
 
-    /** Returns whether this node sees no quorum, although the nodes that it cannot reach could have one. */
+    /** Returns whether this node sees no quorum, although the nodes that it cannot reach could have one. Without a member list, one such node is enough if the group has had a cluster. */
     public static boolean mayBeIsolated(Observation seen) {
         if (seen.clusters().serves()) {
             return false;
@@ -60,7 +60,7 @@ public record NodeFaultAdvice(InstanceState machine, PeerState etcd, Observation
                                 && !OwnMemberFinder.isHere(it, seen)
                                 && of(it, view, seen).mayServeUnseen())
                         >= 0)
-                .orElseGet(() -> seen.reachesNoOther()
+                .orElseGet(() -> (seen.tag().isPresent() || seen.reachesNoOther())
                         && seen.otherInstances().anyMatch(it -> of(it, seen).mayServeUnseen()));
     }
 
