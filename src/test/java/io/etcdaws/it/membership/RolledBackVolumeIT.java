@@ -131,9 +131,7 @@ class RolledBackVolumeIT extends WholeProgramTest {
         nodes.forEach(this::bootWithSnapshot);
         nodes.forEach(RolledBackVolumeIT::awaitHeldBack);
 
-        nodes.getLast()
-                .run("snapshot", "restore", "latest", "--accept-data-loss", "--yes")
-                .succeeded();
+        followAdvisedRestore(nodes.getLast());
 
         nodes.forEach(node -> assertEquals(nodes.size(), lateKeysOn(node)));
     }
@@ -148,6 +146,12 @@ class RolledBackVolumeIT extends WholeProgramTest {
         writeAndLosePower(List.of(node));
         bootWithSnapshot(node);
 
+        followAdvisedRestore(node);
+
+        assertEquals(1, lateKeysOn(node));
+    }
+
+    private static void followAdvisedRestore(LabNode node) {
         String advice = Awaitility.await("the advice")
                 .until(
                         () -> ProgramLogs.messages(node)
@@ -157,8 +161,6 @@ class RolledBackVolumeIT extends WholeProgramTest {
                 .orElseThrow();
 
         node.run(RestoringTest.adviceIn(advice, "--yes")).succeeded();
-
-        assertEquals(1, lateKeysOn(node));
     }
 
     private void snapshotVolume(LabNode node) {

@@ -69,7 +69,7 @@ class ConditionDetectorTest {
         Scene scene = scene("a voter not-serving", "b voter not-serving", "c voter not-serving")
                 .data("member 1 of c1 short_log rolled-back");
 
-        has(Kind.BAD_DATA, "must not start", "snapshot restore latest", scene);
+        has(Kind.BAD_DATA, "must not start", "snapshot restore latest --accept-data-loss", scene);
     }
 
     @Test

@@ -11,6 +11,7 @@ import io.etcdaws.model.Observation;
 import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.StoppedEtcdExamination.Flaw;
 import io.etcdaws.model.StoppedMemberData;
+import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.check.Finding;
@@ -81,8 +82,15 @@ public final class ShortWalRules {
     }
 
     private static Fix fix(Observation observation) {
-        return MissingQuorumAdvice.toReplaceBadData(
+        Fix restore = MissingQuorumAdvice.toReplaceBadData(
                 observation, "accept that the last writes may be lost, and run on this node");
+        // No node can read the revision of one that waits, so a plain restore would be refused.
+        return observation.examination().rolledBackFrom().isEmpty() || MissingQuorumAdvice.isAlone(observation)
+                ? restore
+                : restore.then(Fix.of(
+                                "if all members wait because their volumes were rolled back, run on the node whose log ends at the highest entry",
+                                EtcdAwsCommand.RESTORE_WHAT_IS_LEFT)
+                        .at(Fix.Machine.ONE));
     }
 
     private static String describeWait(Flaw flaw, Observation observation) {
