@@ -139,6 +139,13 @@ public final class LabGroup {
         return emulatedGroup;
     }
 
+    /** Leaves out the marks, which the voters renew at any time. */
+    public Map<String, String> tagsWithoutMarks() {
+        return emulatedGroup.tags().entrySet().stream()
+                .filter(tag -> !tag.getKey().startsWith("etcd-aws:founders:"))
+                .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
+    }
+
     public String name() {
         return emulatedGroup.group();
     }

@@ -38,17 +38,17 @@ class StopFirstIT extends RestoringTest {
         late.machine().powerOff();
         live.terminate(founder);
         LabNode fresh = live.join();
-        Map<String, String> tags = live.group().cloud().tags();
+        Map<String, String> tags = live.group().tagsWithoutMarks();
 
         Processes.Running run = fresh.start("snapshot", "restore", "latest", "--yes");
         Awaitility.await("the tag")
-                .until(() ->
-                        !run.process().isAlive() || !live.group().cloud().tags().equals(tags));
+                .until(() -> !run.process().isAlive()
+                        || !live.group().tagsWithoutMarks().equals(tags));
         late.machine().boot();
         Processes.Result refused = run.await(LabNode.LIMIT);
 
         assertEnds(7, late.id() + " has newer data than the plan showed", refused);
-        assertEquals(tags, live.group().cloud().tags());
+        assertEquals(tags, live.group().tagsWithoutMarks());
         assertEquals(0, late.dataSetAside());
         late.run(adviceIn(refused, "--yes")).succeeded();
         assertEquals("k\nnew\n", late.etcdctl("get", "k").succeeded());

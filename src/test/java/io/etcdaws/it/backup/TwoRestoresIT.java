@@ -23,14 +23,14 @@ class TwoRestoresIT extends RestoringTest {
         LiveGroup live = withoutRecording(groupOf(1));
         LabNode node = live.running().getFirst();
         String[] goBack = goBack(live, "--yes");
-        Map<String, String> tags = live.group().cloud().tags();
+        Map<String, String> tags = live.group().tagsWithoutMarks();
         Running first = startPlanning(node, "--yes");
         String named = "another restore is running on this node: snapshot restore - (process "
                 + first.process().pid() + ", since ";
 
         assertEnds(7, named, node.run(goBack));
         assertEnds(0, "would be refused, because " + named, node.run(goBack(live, "--dry-run")));
-        assertEquals(tags, live.group().cloud().tags());
+        assertEquals(tags, live.group().tagsWithoutMarks());
         assertEquals("k\nnew\n", node.etcdctl("get", "k").succeeded());
         assertTrue(first.process().isAlive());
 

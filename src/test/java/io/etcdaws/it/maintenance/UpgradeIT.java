@@ -44,7 +44,7 @@ class UpgradeIT extends WholeProgramTest {
         LiveGroup live = live(group).formed();
         String cluster = LabGroup.clusterId(group.node(0));
         Map<String, String> tags = Awaitility.await("the tag")
-                .until(() -> Map.copyOf(group.cloud().tags()), it -> cluster.equals(it.get("etcd-aws:cluster-id")));
+                .until(group::tagsWithoutMarks, it -> cluster.equals(it.get("etcd-aws:cluster-id")));
         Set<Entry> members = Set.copyOf(live.recorder().members());
         List<String> token = awaitSameTokenLines(group);
 
@@ -67,9 +67,17 @@ class UpgradeIT extends WholeProgramTest {
         live.awaitConverged();
         awaitWrites(live);
         live.verify();
-        assertEquals(tags, group.cloud().tags());
+        assertEquals(tags, group.tagsWithoutMarks());
+        live.running().forEach(node -> awaitMark(group, node.id() + " " + cluster + " "));
         assertTrue(live.running().stream().map(LabGroup::clusterId).allMatch(cluster::equals));
         return token;
+    }
+
+    private static void awaitMark(LabGroup group, String start) {
+        Awaitility.await("the mark " + start)
+                .until(
+                        () -> group.cloud().tags().values(),
+                        tags -> tags.stream().anyMatch(it -> it.startsWith(start)));
     }
 
     /** A node that starts after the others have quorum joins without the token. Its periodic mode adds it later. */
