@@ -13,6 +13,7 @@ import io.etcdaws.it.MachineView;
 import io.etcdaws.it.Processes;
 import io.etcdaws.it.Processes.Result;
 import io.etcdaws.it.RecordingTest;
+import io.etcdaws.it.RestoringTest;
 import io.etcdaws.it.Tools.Etcd;
 import io.etcdaws.it.WholeProgramTest;
 import io.etcdaws.platform.ExitCode;
@@ -21,6 +22,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
@@ -189,19 +191,18 @@ class UnreadFactsIT extends WholeProgramTest {
         group.nodes().forEach(node -> assertEquals(1, keysOn(node)));
         group.nodes().forEach(LabNode::killEtcd);
 
-        for (LabNode node : group.nodes().subList(0, 2)) {
-            Result waited = on("vol0b", node).run("--once --timeout 8s");
-            assertEnds(REFUSED, "If you have rolled back the volumes of all members", waited);
-            Processes.run(waited.stderr()
-                    .lines()
-                    .map(String::strip)
-                    .filter(it -> it.startsWith("rm "))
-                    .findFirst()
-                    .orElseThrow());
-            start(on("vol0b", node), node);
-        }
-        start(on("vol0b", group.node(2)), group.node(2));
+        Result waited = on("vol0b", group.node(0)).run("--once --timeout 8s");
+        assertEnds(REFUSED, "If all members wait because their volumes were rolled back", waited);
 
+        Processes.Running restore =
+                on("vol0b", group.node(0)).start(String.join(" ", RestoringTest.adviceIn(waited, "--yes")));
+        group.nodes().stream()
+                .map(node ->
+                        CompletableFuture.runAsync(() -> start(on("vol0b", node), node), Thread::startVirtualThread))
+                .toList()
+                .forEach(CompletableFuture::join);
+
+        restore.await(LabNode.LIMIT).succeeded();
         group.nodes().forEach(node -> assertEquals(1, keysOn(node)));
     }
 
