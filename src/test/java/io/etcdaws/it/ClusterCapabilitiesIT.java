@@ -103,7 +103,15 @@ class ClusterCapabilitiesIT extends SharedGroupTest {
         Stream<String> steps = defragmented.lines().filter(line -> line.startsWith("defragment the database of "));
         assertEquals(3, steps.count(), defragmented);
 
-        Result doctor = live.running().getFirst().run("doctor");
+        // On an overloaded machine, doctor's calls to etcd time out, and it rightly says so.
+        Awaitility.await("doctor")
+                .untilAsserted(() ->
+                        assertDoctorMissesOnlyHooksAndBackups(live.running().getFirst()));
+        live.enableHooks();
+    }
+
+    private static void assertDoctorMissesOnlyHooksAndBackups(LabNode node) {
+        Result doctor = node.run("doctor");
         assertEquals(10, doctor.exitCode(), doctor::toString);
         assertEquals(
                 List.of(
@@ -116,7 +124,6 @@ class ClusterCapabilitiesIT extends SharedGroupTest {
                         .filter(line -> !line.startsWith("ok ") && !line.startsWith(" "))
                         .map(line -> line.replaceFirst("\\. To fix: .*", "").replaceFirst("group: \\S+", "group: NAME"))
                         .toList());
-        live.enableHooks();
     }
 
     private static void fill(LabNode node) {
