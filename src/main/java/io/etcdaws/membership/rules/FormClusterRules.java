@@ -1,6 +1,7 @@
 package io.etcdaws.membership.rules;
 
 import io.etcdaws.membership.rules.advice.ClientPortFailures;
+import io.etcdaws.membership.rules.advice.LocalEtcdAdvice;
 import io.etcdaws.membership.rules.advice.MissingQuorumAdvice;
 import io.etcdaws.membership.rules.advice.NodeFaultAdvice;
 import io.etcdaws.membership.rules.decision.Decision;
@@ -125,7 +126,10 @@ public record FormClusterRules(Observation observation, DecisionPolicy policy) {
         String why = "the group has begun to form cluster " + cluster + ", which may have data";
         return observation.mayHideData()
                 ? StartWithOwnDataRules.decide(
-                        why + ". Only that cluster can let etcd start without data", observation, policy)
+                        why + ". Only that cluster can let etcd start without data. Start etcd; "
+                                + LocalEtcdAdvice.ifNeverFormed(cluster),
+                        observation,
+                        policy)
                 : awaitMember(cluster, RULE.because(why + ", but none of its members answers", obstacle));
     }
 

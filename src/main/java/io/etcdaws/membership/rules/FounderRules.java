@@ -23,7 +23,7 @@ import java.util.stream.Stream;
  * starts for the first time has never voted, so it cannot take a write back.
  *
  * <p>Limit: a founder whose data directory is unknown can form the cluster again for {@link EarlierStart.Founding#RECENT}, because its etcd may not have
- * started yet.
+ * started yet. No fact can replace that time: an etcd that exits for a typo leaves the same traces as one that serves, and then loses its data.
  */
 record FounderRules(ClusterTag announced, Observation observation, DecisionPolicy policy) {
     /** The founders are searched among the subsets of this many instances. */

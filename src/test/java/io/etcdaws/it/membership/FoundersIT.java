@@ -14,6 +14,8 @@ import io.etcdaws.sandbox.aws.EmulatedOutage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
@@ -292,5 +294,44 @@ class FoundersIT extends WholeProgramTest {
 
         node.decideAndStartEtcd();
         LabGroup.awaitHealthy(List.of(node));
+    }
+
+    /** No file tells an etcd that has exited for a typo from one whose data is hidden, or is lost. */
+    @ParameterizedTest
+    @ValueSource(strings = {"typo", "kept", "lost"})
+    void aLoneFounderWithHiddenDataStartsOnlyWithItAndNamesAWayOutThatWorks(String data) {
+        LabNode node = groupOf(1).node(0);
+        node.onceSucceeds();
+        if (!data.equals("typo")) {
+            formAndWrite(List.of(node));
+            node.killEtcd();
+        }
+        if (data.equals("lost")) {
+            node.wipeData();
+        }
+        long sixteenMinutesAgo = Instant.now().minus(Duration.ofMinutes(16)).getEpochSecond();
+        Processes.run("sed -i -E 's/ [0-9]+ / " + sixteenMinutesAgo + " /' " + node.peersFile() + ".founded");
+
+        String decided = node.onceSucceeds();
+
+        assertTrue(node.peers().contains("STATE=existing"), node::peers);
+        String advice = decided.replaceFirst("(?s).*etcd-aws --once (--force-empty-cluster \\w+).*", "$1");
+        Result status = node.run("status");
+        assertTrue(status.stdout().contains(advice), status::toString);
+        node.decideAndStartEtcd(data.equals("kept") ? new String[0] : advice.split(" ", -1));
+        LabGroup.awaitHealthy(List.of(node));
+        assertEquals(data.equals("kept") ? "kept" : "", valueOn(node));
+    }
+
+    @Test
+    void aLoneFounderThatSeesItsDataFormsSixteenMinutesAfterATypo() {
+        LabNode node = groupOf(1).node(0).knowingItsData();
+        node.onceSucceeds();
+        long sixteenMinutesAgo = Instant.now().minus(Duration.ofMinutes(16)).getEpochSecond();
+        Processes.run("sed -i -E 's/ [0-9]+ / " + sixteenMinutesAgo + " /' " + node.peersFile() + ".founded");
+
+        formAndWrite(List.of(node));
+
+        assertEquals("kept", valueOn(node));
     }
 }

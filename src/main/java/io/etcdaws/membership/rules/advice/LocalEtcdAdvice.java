@@ -6,6 +6,7 @@ import io.etcdaws.model.Observation;
 import io.etcdaws.model.OwnMemberFinder;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.TrialStartResult;
+import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.ExternalCommand;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.ManualPage;
@@ -80,6 +81,30 @@ public record LocalEtcdAdvice(Observation seen, LocalEtcdEvidence evidence) {
 
     /** Returns a problem if this node's member has run before and is down, and no rule can tell whether it still has its data. */
     public Optional<Problem> unseenData() {
+        return ofListedMember().or(this::ofFounder);
+    }
+
+    /** An etcd that has exited before it became a member leaves no trace here, just like one whose data is in place, or is lost. */
+    private Optional<Problem> ofFounder() {
+        return seen.group()
+                .record()
+                .cluster()
+                .filter(tag -> tag.forming() && tag.restore().isEmpty() && seen.mayHideData())
+                .filter(_ -> seen.peers().values().stream().allMatch(PeerState.NotServing.class::isInstance))
+                .map(tag -> new Problem(
+                        seen.self().id() + " does not run etcd, and may never have formed cluster " + tag.cluster()
+                                + ": etcd-aws cannot see its data",
+                        Fix.of("start etcd", ExternalCommand.START_ETCD.here()).then(ifNeverFormed(tag.cluster()))));
+    }
+
+    /** Returns the way out for a founder whose data is hidden, and that may not form its cluster a second time. */
+    public static Fix ifNeverFormed(String cluster) {
+        return Fix.of(
+                "if it exits because it has no data, and no node has data that you need, run this before its next start",
+                EtcdAwsCommand.forceEmptyCluster(cluster));
+    }
+
+    private Optional<Problem> ofListedMember() {
         return seen.clusters()
                 .withQuorum()
                 .filter(_ -> seen.dataDirectory().isUnknown() && seen.ownEtcd() instanceof PeerState.NotServing)
