@@ -96,7 +96,7 @@ class StoredFormatsTest {
         String text = clusterTag(Release.named("0.3.0"), line);
         String old = "1d8b128c07eb4f51";
         var limit = new ReplaceableRevisionLimit(
-                ClusterId.parseHex(old), 2, Optional.ofNullable(newerOn).map(InstanceId::new));
+                ClusterId.parseHex(old), 2, Optional.ofNullable(newerOn).map(InstanceId::new), Optional.empty());
         var restore = new PendingRestore(
                 new InstanceId("i-00000003"), List.of(), false, Optional.of(limit), Optional.empty());
         ClusterTag expected = new ClusterTag("818f7b88da5a214f", List.of(old), true, Optional.of(restore));

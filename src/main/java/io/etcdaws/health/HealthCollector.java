@@ -17,6 +17,7 @@ import io.etcdaws.membership.local.LocalEtcdEvidenceReader;
 import io.etcdaws.membership.local.StoppedEtcdExaminer;
 import io.etcdaws.membership.rules.FormClusterRules;
 import io.etcdaws.membership.rules.comparison.MemberDataComparison;
+import io.etcdaws.membership.rules.comparison.Witnesses;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.Observation;
@@ -228,7 +229,8 @@ public record HealthCollector(
         } catch (IOException e) {
             Map<Member, String> unread = new HashMap<>();
             view.voters().forEach(voter -> unread.put(voter, FileErrors.describe(e)));
-            return input.with(new MemberDataComparison(view.voters(), List.of(), unread));
+            return input.with(
+                    new MemberDataComparison(view.voters(), List.of(), unread, Witnesses.in(input.seen(), view)));
         }
     }
 

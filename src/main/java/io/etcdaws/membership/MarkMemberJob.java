@@ -14,6 +14,7 @@ import io.etcdaws.platform.files.FileErrors;
 import io.etcdaws.platform.jobs.Job;
 import io.etcdaws.platform.jobs.JobContext;
 import io.etcdaws.platform.jobs.JobDependencies;
+import io.etcdaws.platform.jobs.RecordWriter;
 import io.etcdaws.platform.os.Threads;
 import java.io.IOException;
 import java.time.Duration;
@@ -29,18 +30,10 @@ public record MarkMemberJob(JobDependencies dependencies, HighestLogIndexStore e
 
     private static final Duration BETWEEN_ENTRIES = Duration.ofHours(1);
 
-    /** AWS can take some seconds to show a new tag. */
-    private static final Duration BETWEEN_WRITES = Duration.ofSeconds(10);
-
     private static final Duration DEADLINE = Duration.ofMinutes(5);
 
     /** A process that ends has about two seconds for its jobs. */
     private static final Duration FOR_LAST_STATUS = Duration.ofMillis(500);
-
-    /** Writes a part of the group's record, blocks, and returns what AWS has done. */
-    public interface RecordWriter {
-        String write(RecordChange change, Observation seen) throws CommandFailedException, IOException;
-    }
 
     /** {@code stopIsMarked} says whether the mark has the last entry of the stopped etcd. */
     public record State(MonotonicTime wroteAt, boolean stopIsMarked) {}
@@ -80,7 +73,7 @@ public record MarkMemberJob(JobDependencies dependencies, HighestLogIndexStore e
                     }));
         }
         return rules.whileServing(context.hasReached(state.wroteAt().plus(BETWEEN_ENTRIES)))
-                .filter(_ -> context.hasReached(state.wroteAt().plus(BETWEEN_WRITES)))
+                .filter(_ -> context.hasReached(state.wroteAt().plus(RecordWriter.UNTIL_SHOWN)))
                 .map(mark -> new Work<>(DEADLINE, () -> {
                     write(mark, seen);
                     return _ -> new State(context.now(), false);
@@ -94,12 +87,8 @@ public record MarkMemberJob(JobDependencies dependencies, HighestLogIndexStore e
         MemberMark mark = rules.toAdvance().or(() -> rules.whileServing(false)).orElse(null);
         try {
             if (mark != null) {
-                write(
-                        mark.at(
-                                Math.max(
-                                        mark.entry(), askEtcd(mark, last.seen()).orElseGet(() -> lastApplied(mark))),
-                                false),
-                        last.seen());
+                long entry = askEtcd(mark, last.seen()).orElseGet(() -> lastApplied(mark));
+                write(MarkRules.advanced(mark, entry, false), last.seen());
             }
         } catch (CommandFailedException | IOException e) {
             log.warn("cannot mark the last entry of this member in the group's tags: {}", FileErrors.describe(e));
@@ -122,11 +111,10 @@ public record MarkMemberJob(JobDependencies dependencies, HighestLogIndexStore e
         return entries.lastApplied(new Identity(mark.member().orElseThrow(), mark.cluster()));
     }
 
-    /** The files of a stopped etcd may have been rolled back, so they never lower a mark. */
     private void advance(MemberMark mark, Observation seen) throws CommandFailedException, IOException {
-        long entry = lastApplied(mark);
-        if (entry > mark.entry()) {
-            write(mark.at(entry, true), seen);
+        MemberMark next = MarkRules.advanced(mark, lastApplied(mark), true);
+        if (next.entry() != mark.entry()) {
+            write(next, seen);
         }
     }
 

@@ -55,7 +55,7 @@ public record ClusterTag(
      * A restore that is under way.
      *
      * @param on the instance that restores the snapshot
-     * @param fenced the instances that have confirmed that they hold no old data
+     * @param fenced the instances that have confirmed here that they hold no old data; see {@link GroupRecord#hasConfirmedRestore}
      * @param replace whether the operator wants it although a cluster serves
      * @param limit empty if the operator has given up whatever the nodes have
      * @param wanted empty if no other node can name the data, such as a file, or if an earlier version restores
@@ -251,6 +251,10 @@ public record ClusterTag(
             return new PendingRestore(
                     it.on(), Stream.concat(kept, Stream.of(instance)).toList(), it.replace(), it.limit(), it.wanted());
         });
+    }
+
+    public boolean fits() {
+        return toString().length() <= LONGEST;
     }
 
     private ClusterTag changingRestore(UnaryOperator<PendingRestore> change) {

@@ -5,6 +5,7 @@ import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.model.etcd.PeerUrl;
+import io.etcdaws.model.etcd.StoppedRevision;
 import io.etcdaws.model.read.ReadResult;
 import io.etcdaws.model.read.ReadResult.Absent;
 import io.etcdaws.model.read.ReadResult.Known;
@@ -12,7 +13,6 @@ import io.etcdaws.model.read.ReadResult.Unreadable;
 import io.etcdaws.model.tag.ReplaceableRevisionLimit;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 
 /**
  * etcd's data on this node's disk.
@@ -29,7 +29,7 @@ public record DataDirectory(
         Optional<Identity> identity,
         ReadResult<InstanceId> ownerNote,
         StoppedEtcdExamination examination,
-        OptionalLong revision,
+        Optional<StoppedRevision> revision,
         boolean differs,
         List<PeerUrl> peerUrls,
         RestoreProcess restoreProcess) {
@@ -68,7 +68,7 @@ public record DataDirectory(
                 identity,
                 new Absent<>(),
                 StoppedEtcdExamination.NONE,
-                OptionalLong.empty(),
+                Optional.empty(),
                 false,
                 List.of(),
                 RestoreProcess.UNKNOWN);
@@ -98,7 +98,7 @@ public record DataDirectory(
         return new DataDirectory(content, identity, ownerNote, examination, revision, differs, peerUrls, found);
     }
 
-    public DataDirectory atRevision(OptionalLong read) {
+    public DataDirectory atRevision(Optional<StoppedRevision> read) {
         return new DataDirectory(content, identity, ownerNote, examination, read, differs, peerUrls, restoreProcess);
     }
 

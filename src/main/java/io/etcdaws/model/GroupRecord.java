@@ -1,8 +1,10 @@
 package io.etcdaws.model;
 
 import io.etcdaws.model.aws.InstanceId;
+import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.tag.BackupLocationsTag;
 import io.etcdaws.model.tag.FoundersTag;
+import io.etcdaws.model.tag.LastAgreement;
 import io.etcdaws.model.tag.MemberMark;
 import io.etcdaws.model.tag.OperatorPause;
 import java.util.Collections;
@@ -18,7 +20,8 @@ import java.util.stream.Stream;
  * @param cluster as the group has it; most rules use {@link ScalingGroup#clusterTag}
  * @param pause it may be over; see {@link Observation#pause}
  * @param marks by their places, in ascending order from 1
- * @param roomForMarks how many more tags the group can get, if each other part of the record keeps its room
+ * @param agreement it may be about an earlier cluster
+ * @param room how many more tags the group can get for marks and the agreement, if each other part of the record keeps its room
  */
 public record GroupRecord(
         Optional<ClusterTag> cluster,
@@ -26,7 +29,8 @@ public record GroupRecord(
         BackupLocationsTag backups,
         FoundersTag founders,
         Map<Integer, MemberMark> marks,
-        int roomForMarks,
+        Optional<LastAgreement> agreement,
+        int room,
         TagKeys keys) {
     /** AWS's limit for a group. */
     public static final int MOST_TAGS = 50;
@@ -39,6 +43,7 @@ public record GroupRecord(
         FOUNDERS,
         /** The key ends with the place. It is below that of the founders, because each role may write those keys. */
         MARK,
+        AGREEMENT,
         BACKUP,
         /** A pause holds for all clusters of a group. */
         PAUSE,
@@ -50,6 +55,7 @@ public record GroupRecord(
                 case CLUSTER -> clusterKey;
                 case FOUNDERS -> prefix + ":founders";
                 case MARK -> prefix + ":founders:";
+                case AGREEMENT -> prefix + ":founders:data";
                 case BACKUP -> prefix + ":backup";
                 case PAUSE -> OperatorPause.TAG;
                 case PAUSE_SEEN -> OperatorPause.CONFIRMATION_TAG;
@@ -102,6 +108,7 @@ public record GroupRecord(
                 BackupLocationsTag.parse(valueOf(Part.BACKUP, tags, clusterKey)),
                 FoundersTag.parse(valueOf(Part.FOUNDERS, tags, clusterKey)),
                 marksIn(tags, Part.MARK.keyBeside(clusterKey)),
+                LastAgreement.parse(valueOf(Part.AGREEMENT, tags, clusterKey)),
                 MOST_TAGS - tags.size() - (int) missing,
                 TagKeys.in(tags, clusterKey));
     }
@@ -123,7 +130,26 @@ public record GroupRecord(
     }
 
     public GroupRecord with(Optional<ClusterTag> other) {
-        return new GroupRecord(other, pause, backups, founders, marks, roomForMarks, keys);
+        return new GroupRecord(other, pause, backups, founders, marks, agreement, room, keys);
+    }
+
+    GroupRecord with(LastAgreement known) {
+        return new GroupRecord(cluster, pause, backups, founders, marks, Optional.of(known), room, keys);
+    }
+
+    public Optional<LastAgreement> agreementOf(ClusterId id) {
+        return agreement.filter(it -> it.cluster().equals(id));
+    }
+
+    /** Returns whether an instance has confirmed the restore that is under way, in the cluster's tag or in its mark. */
+    public boolean hasConfirmedRestore(InstanceId instance) {
+        return cluster.stream()
+                .anyMatch(tag -> tag.restore().stream()
+                        .anyMatch(restore -> restore.fenced().contains(instance)
+                                || markOf(instance)
+                                        .flatMap(MemberMark::confirms)
+                                        .filter(tag::names)
+                                        .isPresent()));
     }
 
     /** Returns the place of an instance's mark. If the instance has several, it keeps the first one up to date. */

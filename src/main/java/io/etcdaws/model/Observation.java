@@ -16,6 +16,7 @@ import io.etcdaws.model.etcd.LocalEtcdEvidence;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.read.ReadResult;
 import io.etcdaws.model.tag.AutomaticRecoveryRecord;
+import io.etcdaws.model.tag.LastAgreement;
 import io.etcdaws.model.tag.OperatorPause;
 import io.etcdaws.model.time.MonotonicTime;
 import java.time.Duration;
@@ -104,7 +105,11 @@ public record Observation(
     }
 
     public Observation with(ClusterTag other) {
-        return with(group.withTag(other), peers);
+        return with(group.with(group.record().with(Optional.of(other))), peers);
+    }
+
+    public Observation with(LastAgreement known) {
+        return with(group.with(group.record().with(known)), peers);
     }
 
     private Observation with(ScalingGroup answer, Map<HostAddress, PeerState> probed) {

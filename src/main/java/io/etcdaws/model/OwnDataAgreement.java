@@ -6,8 +6,6 @@ import io.etcdaws.model.time.MonotonicTime;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Holds what a node knows about its own member's data, from comparing it with the other voters. It says nothing about a later member of this node, so
@@ -17,15 +15,13 @@ import java.util.stream.Stream;
  * @param agreedAt says when the last comparison began in which it agreed. It is empty if this process has seen none
  * @param evidence holds what the last comparison with a verdict has read, one fact per line
  * @param outvoted holds all members whose data differed from that of the majority in that comparison
- * @param disputed says whether other members have contradicted this one since, and no majority has decided who is right
  */
 public record OwnDataAgreement(
         Verdict verdict,
         Optional<Identity> of,
         Optional<MonotonicTime> agreedAt,
         List<String> evidence,
-        Set<MemberId> outvoted,
-        boolean disputed) {
+        Set<MemberId> outvoted) {
     public static final OwnDataAgreement UNKNOWN =
             new OwnDataAgreement(Verdict.UNKNOWN, Optional.empty(), Optional.empty(), List.of());
 
@@ -42,7 +38,7 @@ public record OwnDataAgreement(
 
     public OwnDataAgreement(
             Verdict verdict, Optional<Identity> of, Optional<MonotonicTime> agreedAt, List<String> evidence) {
-        this(verdict, of, agreedAt, evidence, Set.of(), false);
+        this(verdict, of, agreedAt, evidence, Set.of());
     }
 
     public OwnDataAgreement {
@@ -72,20 +68,6 @@ public record OwnDataAgreement(
     /** Returns whether the member's data differs, with or without proof. No backup is taken from it then. */
     public boolean differs(Identity member) {
         return about(member) == Verdict.DIFFERS || isProvenToDiffer(member);
-    }
-
-    /** Returns the members whose data this node has seen contradicted, apart from its own if that {@link #differs}. */
-    public Set<Identity> doubted() {
-        return of.stream()
-                .flatMap(own -> Stream.concat(
-                                outvoted.stream(), Stream.of(own.member()).filter(_ -> disputed))
-                        .map(member -> new Identity(member, own.cluster())))
-                .filter(it -> !differs(it))
-                .collect(Collectors.toSet());
-    }
-
-    public OwnDataAgreement inDispute(boolean undecided) {
-        return new OwnDataAgreement(verdict, of, agreedAt, evidence, outvoted, undecided);
     }
 
     public boolean isProvenToDiffer(Identity member) {

@@ -3,6 +3,7 @@ package io.etcdaws.model;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.tag.BackupLocationsTag;
 import io.etcdaws.model.tag.FoundersTag;
+import io.etcdaws.model.tag.LastAgreement;
 import io.etcdaws.model.tag.MemberMark;
 import io.etcdaws.model.tag.OperatorPause;
 
@@ -26,6 +27,10 @@ public record RecordChange(GroupRecord.Part part, int place, String value) {
 
     public static RecordChange of(OperatorPause pause) {
         return new RecordChange(GroupRecord.Part.PAUSE, 0, pause.tag());
+    }
+
+    public static RecordChange of(LastAgreement agreement) {
+        return new RecordChange(GroupRecord.Part.AGREEMENT, 0, agreement.toString());
     }
 
     public static RecordChange of(int place, MemberMark mark) {

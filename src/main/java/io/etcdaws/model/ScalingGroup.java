@@ -48,8 +48,8 @@ public record ScalingGroup(
         return new ScalingGroup(name, desiredCapacity, others, record, weights, suspended);
     }
 
-    ScalingGroup withTag(ClusterTag other) {
-        return new ScalingGroup(name, desiredCapacity, instances, record.with(Optional.of(other)), weights, suspended);
+    ScalingGroup with(GroupRecord other) {
+        return new ScalingGroup(name, desiredCapacity, instances, other, weights, suspended);
     }
 
     /**

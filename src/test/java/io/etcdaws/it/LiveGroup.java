@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.etcdaws.it.ProgramLogs.Audit;
 import io.etcdaws.it.Recorder.Change;
 import io.etcdaws.it.Recorder.Entry;
-import io.etcdaws.membership.peersfile.ComparedVotersFile;
+import io.etcdaws.membership.peersfile.LastAgreementFile;
 import io.etcdaws.sandbox.aws.ControlledAws;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -178,10 +178,13 @@ public final class LiveGroup {
     /** Waits until the node has compared its data with all members. Until then, it takes the others for new members, which cannot outvote it. */
     public void awaitWitnesses(LabNode node) {
         Awaitility.await("a comparison with all members")
-                .until(() -> new ComparedVotersFile(node.peersFile())
+                .until(() -> new LastAgreementFile(node.peersFile())
                         .read()
                         .ifKnown()
-                        .filter(it -> it.voters().size() == running.size())
+                        .filter(it -> it.renewals() > 0
+                                && running.stream()
+                                        .allMatch(other -> it.standingOf(LabGroup.memberId(other))
+                                                .isPresent()))
                         .isPresent());
     }
 

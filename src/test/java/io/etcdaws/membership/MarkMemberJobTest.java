@@ -105,7 +105,7 @@ class MarkMemberJobTest {
     @Test
     void aGroupWithoutRoomForTheMarkIsReported() {
         jobs.round(Defaults.of(scene("leader").observation())
-                .with("group.record.roomForMarks", 0)
+                .with("group.record.room", 0)
                 .build());
 
         assertEquals(List.of(Finding.Kind.JOB_FAILED), jobs.kinds());

@@ -48,6 +48,6 @@ class GroupRecordTest {
         GroupRecord record = GroupRecord.in(Map.of("etcd-aws:cluster-id", " ", "team", ""));
 
         assertEquals(Optional.empty(), record.cluster());
-        assertEquals(45, record.roomForMarks());
+        assertEquals(45, record.room());
     }
 }

@@ -208,9 +208,8 @@ final class FirstGroupLife {
 
     private void captureStoppedMember() throws IOException {
         live.awaitWitnesses(first);
-        String[] witnesses = StoredFilesCapture.captureBesidePeersFile(first, ".witnesses");
-        expect("witnesses", witnesses[0], witnesses[1], witnesses[2].replaceAll(witnesses[1] + "|,", ""));
-        expect("note", witnesses[1], LabGroup.clusterId(first));
+        expect("agreement", String.join(" ", StoredFilesCapture.captureBesidePeersFile(first, ".agreement")));
+        expect("note", LabGroup.memberId(first), LabGroup.clusterId(first));
         StoredFilesCapture.captureBesidePeersFile(first, ".periodic");
 
         first.machine().powerOff();
@@ -242,7 +241,6 @@ final class FirstGroupLife {
         marked.changesOf(cluster).markSuspect(new ChangeFileName(4, 5, SAMPLE_TIME, 0, false));
         marked.changesOf(cluster).writeGap(new ChangeFileName(6, 9, SAMPLE_TIME, 0, true), "etcd has compacted them");
         new DataDifferenceMarkerFile(marked.group(), own).write();
-        DataDifferenceMarkerFile.ofDoubt(marked.group(), own).write();
         new StartNoteFile(path("stored/peers/etcd-peers"), StartNote.Kind.REFUSED).write(cluster, "");
 
         new RebuildHistory(path("stored/peers/etcd-peers")).add(MemberId.parseHex("a1"), SAMPLE_TIME);

@@ -3,6 +3,7 @@ package io.etcdaws.simulation;
 import io.etcdaws.simulation.aws.SimulatedInstance;
 import io.etcdaws.simulation.checker.Excuse;
 import io.etcdaws.simulation.etcd.DataDisk;
+import io.etcdaws.simulation.etcd.EtcdModel;
 import io.etcdaws.simulation.etcd.SimulatedEtcd;
 import java.util.HashSet;
 import java.util.List;
@@ -57,6 +58,17 @@ public final class BadData {
         } else if (machine.data != null && machine.data.wrongValues != 0) {
             ahead.add(machine.data.wrongValues);
         }
+    }
+
+    void copyWrongLeader(long millis, List<SimulatedInstance> machines) {
+        world.leader().ifPresent(leader -> {
+            machines.stream()
+                    .filter(it -> it != leader.machine)
+                    .findFirst()
+                    .ifPresent(it -> new StartFaults(world).rebootSlowly(it, millis));
+            spoil(leader.machine, false);
+            world.etcd.lengthenLog(leader, EtcdModel.MOST_KEPT_ENTRIES + 1);
+        });
     }
 
     /** Only a member's status and hashes show it. */

@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /** Injects the fault that a {@link Step} describes. */
 final class Faults {
@@ -211,6 +212,18 @@ final class Faults {
                         .filter(it -> it.runs() && step.amount() % 2 == 1)
                         .forEach(world::reboot);
             }
+            case LOSE_MAJORITY_AFTER_WRITE ->
+                world.leader()
+                        .ifPresent(leader -> world.clients
+                                .write(leader)
+                                .thenRun(() -> world.time.after(
+                                        0,
+                                        () -> Stream.concat(Stream.of(leader.machine), machines.stream())
+                                                .distinct()
+                                                .limit(machines.size() / 2 + 1)
+                                                .forEach(aws::terminate))));
+            case ASK_TWICE -> world.askingTwice.begin(machine, 60 * millis);
+            case COPY_WRONG_LEADER -> world.badData.copyWrongLeader(millis, machines);
             case LOSE_MAJORITY_SLOWLY -> majorityWithout(machine, machines).forEach(it -> aws.terminate(it, millis));
             case IMPAIR_MAJORITY -> majorityWithout(machine, machines).forEach(aws::impair);
             case IMPAIR_ALL -> machines.forEach(aws::impair);
@@ -239,8 +252,9 @@ final class Faults {
                 world.clients.stopped = true;
             }
             case REMOVE_PEERS_FILE -> machine.peersFile = null;
+            case SWEEP_TAGS -> aws.sweepTags();
             case REMOVE_TAG -> aws.removeTag();
-            case REPLACE_BESIDE_REBOOT, WIPE_BESIDE_REBOOT, REBOOT_OTHERS, FAIL_LOCAL_READ ->
+            case REPLACE_BESIDE_REBOOT, WIPE_BESIDE_REBOOT, REBOOT_OTHERS, FAIL_LOCAL_READ, LOSE_LATE_FOUNDER ->
                 new StartFaults(world).applyToGroup(step, machine, machines);
             case ROLL_BACK_NEEDED_DISK,
                     ROLL_BACK_ONLY_VOLUME,

@@ -195,6 +195,16 @@ public final class Mutant {
             case REBUILD_NEEDS_PROOF -> then(Kind.DIVERGE, 1, 0, 5_000);
             case COMPARISON_BEFORE_VOTE, DISPUTED_LEARNER_WAITS ->
                 then(Kind.DIVERGE_AND_DAMAGE, 0, 0, 5_000).caughtBy("NoCopyOfDisputedDataVotes");
+            case COPY_IS_NO_WITNESS ->
+                then(Kind.COPY_WRONG_LEADER, 0, 20_000, 25_000, 5).lastingLong().caughtBy("GoodDataIsNeverGivenUp");
+            case LATE_FOUNDER_VOTES_ONCE ->
+                afterLaunch(Kind.LOSE_LATE_FOUNDER, 2, 4_000, 4_001, 40, 40)
+                        .lastingLong()
+                        .caughtBy("NoWriteIsLost");
+            case SURVIVORS_LOG_COUNTS ->
+                then(Kind.LOSE_MAJORITY_AFTER_WRITE, 0, 30_000, 40_000)
+                        .with(Option.HOOKS, Option.SNAPSHOTS, Option.RECORDING)
+                        .caughtBy("LossCostsSeconds");
             case DISPUTED_VOTER_STAYS ->
                 then(Kind.DIVERGE, 0, 0, 1, 1)
                         .then(Kind.RETIRE_AND_SCALE_IN, 1, 20_000, 25_000)

@@ -30,7 +30,8 @@ final class RebuildSimulationTest {
             Kind.BREAK_SETUP,
             Kind.MOVE_DATA_AWAY,
             Kind.SPOIL_DURING_REPLACEMENT,
-            Kind.CORRUPT_ALARM);
+            Kind.CORRUPT_ALARM,
+            Kind.COPY_WRONG_LEADER);
 
     /** {@link Kind} explains the amounts. */
     @ParameterizedTest
@@ -43,6 +44,9 @@ final class RebuildSimulationTest {
         "3, DIVERGE_AND_DAMAGE, 1, 1",
         "5, DIVERGE, 3, 2",
         "5, SPOIL_DURING_REPLACEMENT, 2, 1",
+        "3, COPY_WRONG_LEADER, 5, 0",
+        "3, COPY_WRONG_LEADER, 40, 0",
+        "5, COPY_WRONG_LEADER, 40, 1",
         "1, DAMAGE, 1, 0",
         "2, DAMAGE, 1, 0",
         "2, DIVERGE, 1, 0",

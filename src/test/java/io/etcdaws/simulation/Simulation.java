@@ -19,6 +19,7 @@ import io.etcdaws.simulation.aws.SimulatedInstance;
 import io.etcdaws.simulation.aws.StoreModel;
 import io.etcdaws.simulation.cause.NoAdviceStopsAHealthyMajority;
 import io.etcdaws.simulation.cause.StatusNamesTheCause;
+import io.etcdaws.simulation.checker.AskingTwiceChangesNothing;
 import io.etcdaws.simulation.checker.AutomaticRecoveries;
 import io.etcdaws.simulation.checker.BeginsWithItsBackupOnce;
 import io.etcdaws.simulation.checker.ChangeInvariants;
@@ -115,6 +116,7 @@ public final class Simulation implements EtcdModel.Watcher {
     public final CommonExcuses excusedBy = new CommonExcuses(this);
     public final RecentChanges recent = new RecentChanges(this);
     public final Disputes disputes = new Disputes(this);
+    final AskingTwiceChangesNothing askingTwice = new AskingTwiceChangesNothing(this);
     public final BadData badData = new BadData(this);
     public final DiskFaults diskFaults = new DiskFaults(this);
     public final Steadiness steadiness = new Steadiness(this);
@@ -160,6 +162,7 @@ public final class Simulation implements EtcdModel.Watcher {
                             new UnreachableMemberStaysOut(this),
                             losses,
                             disputes,
+                            askingTwice,
                             wrongSnapshots,
                             firstRestores,
                             recoveries,
@@ -505,7 +508,11 @@ public final class Simulation implements EtcdModel.Watcher {
             restart(program.machine, 5_000);
         } else if (outcome.exitCode() == ExitCode.DONE) {
             program.machine.decider = program;
-            launchEtcd(program.machine);
+            if (!askingTwice.asksAgain(program.machine)) {
+                launchEtcd(program.machine);
+            }
+        } else {
+            askingTwice.refused(program.machine, outcome.message());
         }
     }
 
@@ -640,6 +647,14 @@ public final class Simulation implements EtcdModel.Watcher {
         process.machine.etcdError = Optional.empty();
         process.machine.startedWith = null;
         each(invariant -> invariant.ready(process));
+    }
+
+    @Override
+    public void receivesDatabase(SimulatedEtcd follower) {
+        if (follower.disk.last != null) {
+            note(follower.machine.id.value(), "its etcd gets the leader's database");
+        }
+        disputes.receivesDatabase(follower);
     }
 
     @Override

@@ -70,6 +70,7 @@ public record StartFaults(Simulation world) {
         long millis = step.amount() * 1000L;
         switch (step.kind()) {
             case FAIL_LOCAL_READ -> machine.readFaults.add(LocalReadFault.of(step.amount()));
+            case LOSE_LATE_FOUNDER -> loseLateFounder(machine, others.getFirst(), others.getLast(), millis);
             case REBOOT_OTHERS -> others.forEach(other -> rebootSlowly(other, millis));
             case REPLACE_BESIDE_REBOOT -> {
                 rebootSlowly(machine, millis);
@@ -83,7 +84,19 @@ public record StartFaults(Simulation world) {
         }
     }
 
-    private void rebootSlowly(SimulatedInstance machine, long millis) {
+    private void loseLateFounder(
+            SimulatedInstance late, SimulatedInstance behind, SimulatedInstance intact, long millis) {
+        rebootSlowly(late, 25_000);
+        world.time.after(22_000, () -> rebootSlowly(behind, 25_000));
+        world.time.after(45_000, () -> {
+            rebootSlowly(intact, millis);
+            world.note("world", "the late founder loses its disk");
+            world.diskFaults.lose(late);
+            world.reboot(late);
+        });
+    }
+
+    void rebootSlowly(SimulatedInstance machine, long millis) {
         disable(machine, millis);
         world.reboot(machine);
     }

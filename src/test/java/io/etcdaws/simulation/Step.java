@@ -298,12 +298,25 @@ public record Step(long at, Kind kind, int who, int amount) {
         ROLL_BACK_ONLY_VOLUME,
         /** Like {@link #ROLL_BACK_NEEDED_DISK}, but etcd is stopped first, and the program's notes go back with the data on the same volume. */
         ROLL_BACK_ALL_FILES,
+        /** A follower is down for that many seconds, and misses so much that it gets the leader's database. Meanwhile, a value changes on the leader. */
+        COPY_WRONG_LEADER,
+        /**
+         * Two founders form the cluster, and one of them goes down. Then this one starts. After a power failure, it has an empty disk, and the founder
+         * that has all writes returns that many seconds late. Only for three machines, before any has started.
+         */
+        LOSE_LATE_FOUNDER,
+        /** EC2 terminates the leader and most instances as soon as a write is acknowledged, so the survivors only have it in their logs. */
+        LOSE_MAJORITY_AFTER_WRITE,
+        /** Each {@code --once} runs twice before etcd starts. This machine, and each later one, waits that many minutes between the runs. */
+        ASK_TWICE,
         /** The log grows by that many thousand entries. Then the clients stop for good. */
         STOP_CLIENTS,
         /** The machine loses its peers file. */
         REMOVE_PEERS_FILE,
         /** The group has no tag, as if an earlier release had formed its cluster. */
         REMOVE_TAG,
+        /** Terraform deletes all tags of the group's record but that of the cluster. */
+        SWEEP_TAGS,
         /** The amount chooses a {@link LocalReadFault}, which lasts until all faults stop. */
         FAIL_LOCAL_READ,
         /** The group grows by an instance whose etcd has a quota below the size of the database. */

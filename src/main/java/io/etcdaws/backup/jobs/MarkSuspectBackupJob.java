@@ -3,7 +3,6 @@ package io.etcdaws.backup.jobs;
 import io.etcdaws.backup.rules.SnapshotProvenance;
 import io.etcdaws.backup.rules.jobs.BackupFacts;
 import io.etcdaws.backup.snapshot.DataDifferenceMarkerFile;
-import io.etcdaws.backup.snapshot.GroupBackupLocation;
 import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.backup.snapshot.SuspectSnapshotMarkers;
@@ -16,26 +15,24 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Marks this node's member in the store while its data differs, and its snapshots once that is proven. It also notes each other difference that this node knows. */
+/** Marks this node's member in the store while its data differs, and its snapshots once that is proven. */
 public record MarkSuspectBackupJob(BackupJobDependencies dependencies)
         implements Job<MarkSuspectBackupJob.State, BackupJobContext> {
     private static final Logger log = LoggerFactory.getLogger(MarkSuspectBackupJob.class);
 
     /**
      * {@code unmarked} keeps the proof until the snapshots are marked, because the member may be rebuilt before then. {@code member} is the member
-     * that has a {@link DataDifferenceMarkerFile}, and {@code doubted} are those that this process has noted a doubt about.
+     * that has a {@link DataDifferenceMarkerFile}.
      */
     public record State(
             boolean hasProof,
             Optional<OwnDataAgreement> unmarked,
             Optional<MonotonicTime> markedAt,
-            Optional<DataDirectory.Identity> member,
-            Set<DataDirectory.Identity> doubted) {
+            Optional<DataDirectory.Identity> member) {
         public BackupFacts.Fact<Snapshot> fact() {
             return new BackupFacts.SuspectMarks<>(markedAt);
         }
@@ -43,7 +40,7 @@ public record MarkSuspectBackupJob(BackupJobDependencies dependencies)
 
     @Override
     public State initial() {
-        return new State(false, Optional.empty(), Optional.empty(), Optional.empty(), Set.of());
+        return new State(false, Optional.empty(), Optional.empty(), Optional.empty());
     }
 
     @Override
@@ -58,8 +55,7 @@ public record MarkSuspectBackupJob(BackupJobDependencies dependencies)
                 hasProof,
                 hasProof && !state.hasProof() ? Optional.of(context.agreement()) : state.unmarked(),
                 state.markedAt(),
-                state.member(),
-                state.doubted());
+                state.member());
     }
 
     private static boolean hasProof(BackupJobContext context) {
@@ -70,9 +66,7 @@ public record MarkSuspectBackupJob(BackupJobDependencies dependencies)
     public Optional<Work<State>> due(State state, BackupJobContext context) {
         return dependencies.settings().backup().snapshots().location().isEmpty()
                 ? Optional.empty()
-                : dueForSnapshots(state, context)
-                        .or(() -> dueForMember(state, context))
-                        .or(() -> dueForDoubts(state, context));
+                : dueForSnapshots(state, context).or(() -> dueForMember(state, context));
     }
 
     private Optional<Work<State>> dueForMember(State state, BackupJobContext context) {
@@ -91,26 +85,8 @@ public record MarkSuspectBackupJob(BackupJobDependencies dependencies)
                     } else {
                         mark.delete();
                     }
-                    return it -> new State(it.hasProof(), it.unmarked(), it.markedAt(), differing, it.doubted());
+                    return it -> new State(it.hasProof(), it.unmarked(), it.markedAt(), differing);
                 });
-    }
-
-    /** A node stops comparing at a majority, and large databases are compared seldom, so the other nodes may not find the same for hours. */
-    private Optional<Work<State>> dueForDoubts(State state, BackupJobContext context) {
-        Set<DataDirectory.Identity> doubted = context.agreement().doubted();
-        return Work.when(!doubted.equals(state.doubted()), BackupJob.STORE_DEADLINE, () -> {
-            GroupBackupLocation group =
-                    dependencies.store().snapshots(context.seen()).group();
-            for (DataDirectory.Identity member : doubted) {
-                DataDifferenceMarkerFile.ofDoubt(group, member).write();
-            }
-            for (DataDirectory.Identity member : state.doubted()) {
-                if (!doubted.contains(member)) {
-                    DataDifferenceMarkerFile.ofDoubt(group, member).delete();
-                }
-            }
-            return it -> new State(it.hasProof(), it.unmarked(), it.markedAt(), it.member(), doubted);
-        });
     }
 
     private Optional<Work<State>> dueForSnapshots(State state, BackupJobContext context) {
@@ -129,7 +105,6 @@ public record MarkSuspectBackupJob(BackupJobDependencies dependencies)
                         log.warn("marked snapshot {} as suspect, because {}", id, SnapshotProvenance.WHY_SUSPECT));
 
         MonotonicTime now = dependencies.clock().now();
-        return state ->
-                new State(state.hasProof(), Optional.empty(), Optional.of(now), state.member(), state.doubted());
+        return state -> new State(state.hasProof(), Optional.empty(), Optional.of(now), state.member());
     }
 }

@@ -239,9 +239,7 @@ final class DataDirectorySwap {
 
     /** Returns the log of the present database, or of one that was set aside. */
     Path logOf(Path database) {
-        return database.equals(presentDatabase())
-                ? etcdData.logDirectory()
-                : database.resolveSibling("../wal").normalize();
+        return database.equals(presentDatabase()) ? etcdData.logDirectory() : SetAsideDatabases.logOf(database);
     }
 
     List<Path> oldDatabases() throws IOException {

@@ -285,7 +285,7 @@ final class NodeDataFinder {
                 problems.add(new InventoryEntry.BrokenLog(source.candidate()));
             }
             if (!tail.requests().isEmpty()) {
-                problems.add(new InventoryEntry.LogTail(source.candidate(), tail.mostRevisions()));
+                problems.add(new InventoryEntry.LogTail(source.candidate(), tail.mostRevisions(), tail.last()));
                 return source.withLog(data.logOf(database));
             }
         } catch (IOException e) {

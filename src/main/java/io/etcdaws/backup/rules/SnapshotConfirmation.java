@@ -1,6 +1,7 @@
 package io.etcdaws.backup.rules;
 
 import io.etcdaws.membership.rules.comparison.MemberDataComparison;
+import io.etcdaws.membership.rules.comparison.Witnesses;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
 import java.util.List;
@@ -28,17 +29,24 @@ public sealed interface SnapshotConfirmation {
             return new Unconfirmed("the member that saved it gave no hash");
         }
         Member member = own.get().member();
+        Witnesses witnesses = comparison.witnesses();
         if (comparison.differing().contains(member)) {
             return new Refuted();
         }
         if (comparison.disputing().contains(member)) {
             return new Unconfirmed("another member had different data, and no majority decided which is right");
         }
+        if (comparison.agreement().isDisputed()) {
+            return new Unconfirmed("the members' data has differed, and no majority has decided which is right");
+        }
         if (own.get().compacted() > revision) {
             return new Unconfirmed("etcd compacted its history while the snapshot was saved");
         }
         return comparison.readings().stream()
                 .filter(it -> it.member().voter() && !it.member().equals(member) && it.agreesWith(own.get()))
+                // If one of the two is a copy, it may be a copy of the other.
+                .filter(it -> comparison.majority().contains(it.member())
+                        || (witnesses.has(member) && witnesses.has(it.member())))
                 .findFirst()
                 .<SnapshotConfirmation>map(it -> new Confirmed(it.member().id()))
                 .orElseGet(() -> new Unconfirmed("no other member gave a hash that could be compared"));

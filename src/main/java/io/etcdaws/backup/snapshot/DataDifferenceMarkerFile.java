@@ -8,20 +8,12 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** A file in the store that tells the other nodes that a member's data differs. Earlier versions do not look there. */
-public record DataDifferenceMarkerFile(GroupBackupLocation group, DataDirectory.Identity of, String top) {
+/** A file in the store that tells a restore on another node that a member's data differs. It is the verdict of the member's own node. */
+public record DataDifferenceMarkerFile(GroupBackupLocation group, DataDirectory.Identity of) {
     private static final String VERDICTS = "@differs/";
+
+    /** Earlier releases note there what any node has found before that verdict. */
     private static final String DOUBTS = "@doubts/";
-
-    /** The verdict of the member's own node, which a restore obeys. */
-    public DataDifferenceMarkerFile(GroupBackupLocation group, DataDirectory.Identity of) {
-        this(group, of, VERDICTS);
-    }
-
-    /** What any node has found before that verdict, or without it. Only the diagnosis reads it. */
-    public static DataDifferenceMarkerFile ofDoubt(GroupBackupLocation group, DataDirectory.Identity of) {
-        return new DataDifferenceMarkerFile(group, of, DOUBTS);
-    }
 
     /** Returns those of these members that have a file of either kind. */
     public static Set<MemberId> marked(GroupBackupLocation group, ClusterId cluster, List<MemberId> members)
@@ -50,7 +42,7 @@ public record DataDifferenceMarkerFile(GroupBackupLocation group, DataDirectory.
     }
 
     private String name() {
-        return directory(group, top, of.cluster()) + of.member() + ".txt";
+        return directory(group, VERDICTS, of.cluster()) + of.member() + ".txt";
     }
 
     private static String directory(GroupBackupLocation group, String top, ClusterId cluster) {

@@ -11,6 +11,7 @@ import io.etcdaws.model.check.Finding.Kind;
 import io.etcdaws.model.check.HealthCheckName;
 import io.etcdaws.model.etcd.EtcdVersion;
 import io.etcdaws.model.etcd.Member;
+import io.etcdaws.model.tag.LastAgreement;
 import java.util.List;
 import java.util.Optional;
 
@@ -40,8 +41,28 @@ public final class SameDataCheck {
                 .filter(view -> input.isMember()
                         && (view.voters().stream()
                                         .allMatch(it -> view.databaseOf(it).inUse() <= SMALL_BYTES)
-                                || !input.facts().stored().differing().isEmpty()
+                                || isDisputed(view, input)
+                                || view.members().stream().anyMatch(it -> isNoted(it, view, input))
                                 || mayHoldChangeBack(view, input)));
+    }
+
+    private static boolean isDisputed(ClusterView view, HealthCheckInput input) {
+        return input.seen()
+                .group()
+                .record()
+                .agreementOf(view.id())
+                .filter(LastAgreement::isDisputed)
+                .isPresent();
+    }
+
+    private static boolean isNoted(Member member, ClusterView view, HealthCheckInput input) {
+        return input.facts().stored().differing().contains(member.id())
+                || input.seen()
+                        .group()
+                        .record()
+                        .agreementOf(view.id())
+                        .filter(it -> it.isOutvoted(member.id()))
+                        .isPresent();
     }
 
     private static boolean mayHoldChangeBack(ClusterView view, HealthCheckInput input) {
@@ -61,13 +82,15 @@ public final class SameDataCheck {
     static void run(HealthCheckInput input, FindingCollector found) {
         Optional<ClusterView> view = input.seen().clusters().view();
         Optional<MemberDataComparison> comparison = input.comparison();
-        Optional<Finding> difference = comparison.flatMap(MemberDataComparison::condition);
+        Optional<Finding> difference = comparison.isPresent()
+                ? comparison.get().condition()
+                : view.filter(it -> isDisputed(it, input)).map(_ -> MemberDataComparison.openDispute());
         List<Member> agreeing = comparison.map(MemberDataComparison::majority).orElse(List.of());
         if (difference.isPresent()) {
             found.report(difference.get());
         } else if (view.isPresent()) {
             view.get().members().stream()
-                    .filter(it -> input.facts().stored().differing().contains(it.id()) && !agreeing.contains(it))
+                    .filter(it -> isNoted(it, view.get(), input) && !agreeing.contains(it))
                     .forEach(it -> found.warn(
                             Kind.DATA_DIFFERS,
                             "a node has noted that the data of " + it + " differs from that of other members",

@@ -6,6 +6,7 @@ import io.etcdaws.membership.rules.comparison.MemberDataComparison.Reading;
 import io.etcdaws.membership.rules.comparison.PromotionComparisonRules;
 import io.etcdaws.membership.rules.comparison.RevisionDrift;
 import io.etcdaws.membership.rules.comparison.RevisionDrift.Sample;
+import io.etcdaws.membership.rules.comparison.Witnesses;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
@@ -211,20 +212,32 @@ public record MemberHashComparer(MaintenanceClient client, Function<HostAddress,
                     .filter(voter -> !view.serves(voter))
                     .forEach(voter ->
                             unread.put(voter, "it " + view.stateOf(voter).describe()));
+            Witnesses witnesses = Witnesses.in(seen, view);
             revision = PRESENT;
             metCompaction = false;
             for (Member member : order) {
                 try {
                     readings.add(readings.isEmpty() ? firstHash(member) : hash(member));
+                    witnesses = withReceived(member, witnesses);
                 } catch (EtcdException e) {
                     metCompaction |= e.isCompacted();
                     unread.put(member, e.isCompacted() ? COMPACTED : e.detail());
                 }
-                if (majorityIsEnough && new MemberDataComparison(view.voters(), readings, unread).isUnanimous()) {
+                if (majorityIsEnough
+                        && new MemberDataComparison(view.voters(), readings, unread, witnesses).isUnanimous()) {
                     break;
                 }
             }
-            return new MemberDataComparison(view.voters(), readings, unread);
+            return new MemberDataComparison(view.voters(), readings, unread, witnesses);
+        }
+
+        /** Asks after the hash, so that the answer has each database that the hash may come from. */
+        private Witnesses withReceived(Member member, Witnesses known) {
+            return member.voter()
+                    ? EtcdException.await(EtcdCallFutures.optional(client.metrics(endpoint(member))))
+                            .map(it -> known.told(member, it.databasesReceived()))
+                            .orElse(known)
+                    : known;
         }
 
         private Reading firstHash(Member member) {

@@ -25,6 +25,7 @@ import io.etcdaws.model.etcd.InitialCluster;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.model.etcd.PeerUrl;
 import io.etcdaws.model.etcd.StartNote;
+import io.etcdaws.model.etcd.StoppedRevision;
 import io.etcdaws.platform.config.Settings;
 import io.etcdaws.platform.datadir.DatabaseFile;
 import io.etcdaws.platform.datadir.EtcdData;
@@ -45,7 +46,6 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -215,7 +215,7 @@ public final class MachineLocalFiles implements LocalFiles {
     }
 
     @Override
-    public OptionalLong stoppedRevision(ClusterId cluster) {
+    public Optional<StoppedRevision> stoppedRevision(ClusterId cluster) {
         return new StoppedDatabaseReader(data).revision(cluster);
     }
 

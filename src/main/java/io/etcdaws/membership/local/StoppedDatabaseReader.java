@@ -2,10 +2,12 @@ package io.etcdaws.membership.local;
 
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.etcd.StoppedRevision;
 import io.etcdaws.platform.datadir.DamagedSnapshotException;
 import io.etcdaws.platform.datadir.DatabaseFile;
 import io.etcdaws.platform.datadir.EtcdData;
 import io.etcdaws.platform.datadir.SetAsideDatabases;
+import io.etcdaws.platform.datadir.WalTail;
 import io.etcdaws.platform.etcd.MemberSnapshot;
 import io.etcdaws.platform.files.BulkInputStream;
 import io.etcdaws.platform.os.Threads;
@@ -20,36 +22,37 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 
 /** Reads the database of this node's member after its etcd has stopped, when no write can follow. */
 record StoppedDatabaseReader(EtcdData data) {
 
     /** Returns the highest revision of a cluster on this node's disk, as {@code LocalFiles#stoppedRevision} describes. */
-    OptionalLong revision(ClusterId cluster) {
+    Optional<StoppedRevision> revision(ClusterId cluster) {
         try {
             if (data.isInUse()) {
-                return OptionalLong.empty();
+                return Optional.empty();
             }
             List<Path> old = new SetAsideDatabases(data.files().directory()).list();
-            long kept = !old.isEmpty()
+            StoppedRevision kept = !old.isEmpty()
                             && SetAsideDatabases.clusterOf(old.getFirst()).equals(Optional.of(cluster))
-                    ? readRevision(old.getFirst())
-                    : 0;
-            long present = data.inspect().directory().cluster().equals(Optional.of(cluster))
-                    ? readRevision(data.files().database())
-                    : 0;
-            return OptionalLong.of(Math.max(present, kept));
+                    ? readRevision(old.getFirst(), SetAsideDatabases.logOf(old.getFirst()))
+                    : StoppedRevision.NONE;
+            StoppedRevision present = data.inspect().directory().cluster().equals(Optional.of(cluster))
+                    ? readRevision(data.files().database(), data.logDirectory())
+                    : StoppedRevision.NONE;
+            return Optional.of(present.orLater(kept));
         } catch (IOException _) {
-            return OptionalLong.empty();
+            return Optional.empty();
         }
     }
 
-    private static long readRevision(Path database) throws IOException {
+    private static StoppedRevision readRevision(Path database, Path log) throws IOException {
         try (DatabaseFile file = new DatabaseFile(database)) {
-            return file.revision();
+            WalTail tail = WalTail.of(database, log);
+            long saved = file.revision();
+            return new StoppedRevision(saved, saved + tail.mostRevisions(), tail.last());
         } catch (DamagedSnapshotException | NoSuchFileException _) {
-            return 0;
+            return StoppedRevision.NONE;
         }
     }
 

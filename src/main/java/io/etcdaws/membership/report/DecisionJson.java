@@ -69,7 +69,7 @@ public final class DecisionJson {
             case Refuse(var fix, var _) -> advice(fix);
             case ChangeMembership due -> field("change", due.change());
             case TransferLeadership move -> field("to", move.to());
-            case WriteTag(var tag, var _) -> field("tag", tag);
+            case WriteTag(var tag, var _, var _) -> field("tag", tag);
             case CompleteLifecycle(var transition, var _) -> field("transition", ObservationText.name(transition));
             case HoldLifecycle(var transition, var waitingFor, var fix, var _) ->
                 Json.merged(

@@ -99,7 +99,7 @@ final class GroupTagger extends AbstractBehavior<GroupTagger.Command> {
         CompletionStage<?> noted = request.decision().confirmsRestoreFor(self.id())
                 ? ports.onDisk(Executors.callable(ports.files()::recordConfirmation))
                 : CompletableFuture.completedFuture(null);
-        RecordChange tag = RecordChange.of(request.decision().tag());
+        RecordChange tag = request.decision().change();
         getContext()
                 .pipeToSelf(
                         noted.thenCompose(

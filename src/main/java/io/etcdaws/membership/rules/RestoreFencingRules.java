@@ -10,6 +10,7 @@ import io.etcdaws.membership.rules.decision.Decision.WriteTag;
 import io.etcdaws.membership.rules.decision.DecisionReason;
 import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.membership.rules.lifecycle.TerminateHookHeartbeatRules;
+import io.etcdaws.membership.rules.marks.MarkRules;
 import io.etcdaws.membership.rules.start.StartFacts;
 import io.etcdaws.model.ClusterFinder;
 import io.etcdaws.model.ClusterTag;
@@ -25,6 +26,8 @@ import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.LifecycleState;
 import io.etcdaws.model.aws.TerminationNotice;
+import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.etcd.StoppedRevision;
 import io.etcdaws.model.tag.ReplaceableRevisionLimit;
 import java.util.Optional;
 
@@ -33,8 +36,6 @@ import java.util.Optional;
  * docs/backup/restore.md has the steps, and {@code RestoringNodeRules} has the part of the restoring node.
  *
  * <p>Two restores cannot both finish, because a restoring node never confirms another restore.
- *
- * <p>Limit: in a group with more than eight instances, the nodes confirm a restore even if they have newer data.
  */
 public final class RestoreFencingRules {
     private RestoreFencingRules() {}
@@ -134,7 +135,7 @@ public final class RestoreFencingRules {
         ReplaceableRevisionLimit limit = tag.limit().orElse(null);
         if (limit == null
                 || data.isUnknown()
-                || (data.isEmpty() && data.revision().orElse(0) == 0)) {
+                || (data.isEmpty() && data.revision().stream().allMatch(it -> it.most() == 0))) {
             return Optional.empty();
         }
         InstanceId restores = tag.restore().orElseThrow().on();
@@ -158,11 +159,12 @@ public final class RestoreFencingRules {
                     observation,
                     policy));
         }
-        long own = data.revision().getAsLong();
+        StoppedRevision own = data.revision().get();
         return limit.isExceededBy(own)
                 ? Optional.of(write(
-                        tag.withNewerDataOn(observation.self().id()),
-                        reason(replaces + ", and this node has revision " + own, observation),
+                        new WriteTag(
+                                tag.withNewerDataOn(observation.self().id()),
+                                reason(replaces + ", and this node has " + own, observation)),
                         observation))
                 : Optional.empty();
     }
@@ -180,11 +182,24 @@ public final class RestoreFencingRules {
                 : Wait.untilSafe(waitingFor, fix, reason);
     }
 
-    private static Decision write(ClusterTag tag, DecisionReason reason, Observation observation) {
+    private static Decision write(WriteTag write, Observation observation) {
         return observation
                 .tagRefusal()
-                .<Decision>map(why -> new Refuse(ObservationText.toAllowTag(why), reason))
-                .orElseGet(() -> new WriteTag(tag, reason));
+                .<Decision>map(why -> new Refuse(ObservationText.toAllowTag(why), write.reason()))
+                .orElse(write);
+    }
+
+    /** Confirms in the cluster's tag, which earlier versions read, too. In a large group that tag gets full, and the node confirms in its mark. */
+    private static Decision writeConfirmation(ClusterTag tag, Observation observation, DecisionReason reason) {
+        ClusterTag listed = tag.withFenced(observation.self().id(), observation.group());
+        if (listed.fits() && listed.limit().equals(tag.limit())) {
+            return write(new WriteTag(listed, reason), observation);
+        }
+        return new MarkRules(observation)
+                .toConfirm(ClusterId.parseHex(tag.cluster()))
+                .map(mark -> write(new WriteTag(tag, Optional.of(mark), reason), observation))
+                .orElseGet(() -> new Refuse(
+                        "remove some tags, to let this node confirm the restore: " + MarkRules.NO_ROOM, reason));
     }
 
     private static Optional<Decision> giveUpData(
@@ -202,9 +217,8 @@ public final class RestoreFencingRules {
 
     private static Optional<Decision> confirm(
             ClusterTag tag, PendingRestore restore, Observation observation, DecisionReason reason) {
-        InstanceId self = observation.self().id();
-        if (!restore.fenced().contains(self)) {
-            return Optional.of(write(tag.withFenced(self, observation.group()), reason, observation));
+        if (!observation.group().record().hasConfirmedRestore(observation.self().id())) {
+            return Optional.of(writeConfirmation(tag, observation, reason));
         }
         if (observation.notice().filter(TerminationNotice::isCertain).isPresent()) {
             return Optional.empty(); // A terminating node need not wait for the restored cluster.

@@ -8,16 +8,27 @@ import java.util.Optional;
 
 /**
  * What the group remembers about the voter on one instance, because the instance's own disks can lose it. The text is
- * {@code INSTANCE CLUSTER [MEMBER ENTRY [periodic]]}.
+ * {@code INSTANCE CLUSTER [MEMBER ENTRY [periodic]] [confirms=CLUSTER]}.
  *
  * @param cluster for a founder, the id under which the group's tag has announced the cluster
  * @param member empty for a founder, whose id is not known before etcd has started
  * @param entry the member has applied this entry of its log. It is 0 if etcd was only let start
  * @param periodic whether periodic mode runs on the instance
+ * @param confirms the instance has given up its data for the restore of this cluster, and the cluster's tag had no room to say so
  */
 public record MemberMark(
-        InstanceId instance, ClusterId cluster, Optional<MemberId> member, long entry, boolean periodic) {
+        InstanceId instance,
+        ClusterId cluster,
+        Optional<MemberId> member,
+        long entry,
+        boolean periodic,
+        Optional<ClusterId> confirms) {
     private static final String PERIODIC = "periodic";
+    private static final String CONFIRMS = "confirms=";
+
+    public MemberMark(InstanceId instance, ClusterId cluster, Optional<MemberId> member, long entry, boolean periodic) {
+        this(instance, cluster, member, entry, periodic, Optional.empty());
+    }
 
     /** Returns the mark that comes before the first start of etcd. */
     public static MemberMark beforeStart(InstanceId instance, ClusterId cluster, Optional<MemberId> member) {
@@ -35,8 +46,13 @@ public record MemberMark(
             Optional<MemberId> member =
                     words.size() < 4 ? Optional.empty() : Optional.of(MemberId.parseHex(words.get(2)));
             long entry = member.isPresent() ? Long.parseLong(words.get(3)) : 0;
+            Optional<ClusterId> confirms = words.stream()
+                    .filter(word -> word.startsWith(CONFIRMS))
+                    .map(word -> ClusterId.parseHex(word.substring(CONFIRMS.length())))
+                    .findFirst();
             return InstanceId.fromName(words.getFirst())
-                    .map(instance -> new MemberMark(instance, cluster, member, entry, words.contains(PERIODIC)));
+                    .map(instance ->
+                            new MemberMark(instance, cluster, member, entry, words.contains(PERIODIC), confirms));
         } catch (IllegalArgumentException _) {
             return Optional.empty();
         }
@@ -50,10 +66,15 @@ public record MemberMark(
         return new MemberMark(instance, cluster, member, later, isPeriodic);
     }
 
+    public MemberMark confirming(ClusterId restored) {
+        return new MemberMark(instance, cluster, member, entry, periodic, Optional.of(restored));
+    }
+
     @Override
     public String toString() {
         return instance + " " + cluster
                 + member.map(id -> " " + id + " " + entry + (periodic ? " " + PERIODIC : ""))
-                        .orElse("");
+                        .orElse("")
+                + confirms.map(id -> " " + CONFIRMS + id).orElse("");
     }
 }

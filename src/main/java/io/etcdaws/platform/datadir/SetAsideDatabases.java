@@ -29,7 +29,10 @@ public record SetAsideDatabases(Path directory) {
 
     /** The cluster that a member's database belongs to, as the write-ahead log beside it says. Fails if that log cannot be read. */
     public static Optional<ClusterId> clusterOf(Path database) throws IOException {
-        return WalIdReader.readIdentity(database.resolveSibling("../wal").normalize())
-                .map(DataDirectory.Identity::cluster);
+        return WalIdReader.readIdentity(logOf(database)).map(DataDirectory.Identity::cluster);
+    }
+
+    public static Path logOf(Path database) {
+        return database.resolveSibling("../wal").normalize();
     }
 }

@@ -1,5 +1,6 @@
 package io.etcdaws.platform.datadir;
 
+import io.etcdaws.model.etcd.LogPosition;
 import io.etcdaws.platform.files.SizeLimitedReader;
 import io.etcdaws.platform.protobuf.EtcdFieldNumbers;
 import io.etcdaws.platform.protobuf.ProtobufReader;
@@ -26,7 +27,7 @@ final class WalReader {
         void entry(long index, byte[] request);
 
         /** Follows {@link #entry}, and says where the whole request is in the file. Its length is 0 if the entry has none. */
-        default void requestAt(long index, long offset, long length) {}
+        default void requestAt(LogPosition entry, long offset, long length) {}
 
         /** etcd has saved its state up to this index, and replays only later entries. */
         void snapshot(long index);
@@ -113,7 +114,10 @@ final class WalReader {
         if (type == ENTRY) {
             boolean isRequest = content[EtcdFieldNumbers.ENTRY_TYPE] == NORMAL_ENTRY;
             listener.entry(content[EtcdFieldNumbers.ENTRY_INDEX], isRequest ? start : new byte[0]);
-            listener.requestAt(content[EtcdFieldNumbers.ENTRY_INDEX], offset, isRequest ? length : 0);
+            listener.requestAt(
+                    new LogPosition(content[EtcdFieldNumbers.ENTRY_TERM], content[EtcdFieldNumbers.ENTRY_INDEX]),
+                    offset,
+                    isRequest ? length : 0);
         } else if (type == SNAPSHOT) {
             listener.snapshot(content[EtcdFieldNumbers.SNAPSHOT_INDEX]);
         }

@@ -1,6 +1,7 @@
 package io.etcdaws.platform.datadir;
 
 import io.etcdaws.model.DataDirectory.Identity;
+import io.etcdaws.model.etcd.LogPosition;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.platform.files.SizeLimitedReader;
@@ -32,8 +33,10 @@ import java.util.TreeMap;
 /**
  * Holds the requests in a member's write-ahead log that its database lacks. etcd acknowledges a write once it is in the log, and saves the database
  * only ten times a second. The log learns even later which entries are committed, so the tail has all of them.
+ *
+ * @param last the last entry that follows the database without a gap
  */
-public record WalTail(List<Request> requests, End end) {
+public record WalTail(List<Request> requests, End end, LogPosition last) {
     /** A disk writes a sector wholly or not at all. */
     private static final int SECTOR_BYTES = 512;
 
@@ -60,7 +63,7 @@ public record WalTail(List<Request> requests, End end) {
     }
 
     /** Says where a request is in a file of the log. */
-    public record Request(Path file, long offset, long length) {
+    public record Request(LogPosition entry, Path file, long offset, long length) {
         public void copyTo(OutputStream out) throws IOException {
             try (FileChannel in = FileChannel.open(file)) {
                 ByteBuffer part = ByteBuffer.allocate((int) Math.min(length, 64 * SizeLimitedReader.KIB));
@@ -94,7 +97,7 @@ public record WalTail(List<Request> requests, End end) {
             applied = file.appliedEntry();
         }
         if (applied == 0) {
-            return new WalTail(List.of(), End.WHOLE);
+            return new WalTail(List.of(), End.WHOLE, LogPosition.UNKNOWN);
         }
         NavigableMap<Long, Request> entries = new TreeMap<>();
         List<Path> files = filesAfter(applied, log);
@@ -109,8 +112,11 @@ public record WalTail(List<Request> requests, End end) {
             }
         }
         List<Request> requests = new ArrayList<>();
+        LogPosition last =
+                Optional.ofNullable(entries.remove(applied)).map(Request::entry).orElse(new LogPosition(0, applied));
         for (long index = applied + 1; entries.containsKey(index); index++) {
             Request request = Objects.requireNonNull(entries.remove(index));
+            last = request.entry();
             Set<Integer> fields = request.fields();
             // Only requests of the v3 API have a header.
             if (fields.contains(EtcdFieldNumbers.INTERNAL_RAFT_REQUEST_HEADER)
@@ -118,7 +124,7 @@ public record WalTail(List<Request> requests, End end) {
                 requests.add(request);
             }
         }
-        return new WalTail(List.copyOf(requests), lacksRecords || !entries.isEmpty() ? End.BROKEN : end);
+        return new WalTail(List.copyOf(requests), lacksRecords || !entries.isEmpty() ? End.BROKEN : end, last);
     }
 
     private static End endOfNewest(Path file, long validBytes) throws IOException {
@@ -185,9 +191,9 @@ public record WalTail(List<Request> requests, End end) {
                     }
 
                     @Override
-                    public void requestAt(long index, long offset, long length) {
-                        if (index > applied) {
-                            entries.put(index, new Request(file, offset, length));
+                    public void requestAt(LogPosition entry, long offset, long length) {
+                        if (entry.index() >= applied) {
+                            entries.put(entry.index(), new Request(entry, file, offset, length));
                         }
                     }
 

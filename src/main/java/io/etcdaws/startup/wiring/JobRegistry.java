@@ -32,8 +32,8 @@ import io.etcdaws.membership.MarkMemberJob;
 import io.etcdaws.membership.SaveLogIndexJob;
 import io.etcdaws.membership.compare.CompareDataJob;
 import io.etcdaws.membership.compare.ComparisonVerdictStore;
-import io.etcdaws.membership.peersfile.ComparedVotersStore;
 import io.etcdaws.membership.peersfile.HighestLogIndexStore;
+import io.etcdaws.membership.peersfile.LastAgreementStore;
 import io.etcdaws.membership.report.InterventionListener;
 import io.etcdaws.membership.round.ports.Actuators.SnapshotSaver;
 import io.etcdaws.membership.round.ports.LocalFiles;
@@ -127,7 +127,8 @@ public final class JobRegistry implements RoundListener {
                             "compare",
                             it -> new CompareDataJob(
                                     it,
-                                    it.local().witnesses(),
+                                    it.local().agreement(),
+                                    it::write,
                                     it.local().verdicts(),
                                     it.reports(),
                                     it.reports()::agreement))
@@ -251,7 +252,7 @@ public final class JobRegistry implements RoundListener {
 
     public record LocalStores(
             LocalDatabaseDirectory disk,
-            ComparedVotersStore witnesses,
+            LastAgreementStore agreement,
             ComparisonVerdictStore verdicts,
             HighestLogIndexStore entries) {}
 }

@@ -21,9 +21,9 @@ import io.etcdaws.health.server.ReadinessCheck;
 import io.etcdaws.maintenance.DatabaseDirectory;
 import io.etcdaws.membership.ActorAssembly;
 import io.etcdaws.membership.change.ChangeOutcome;
-import io.etcdaws.membership.peersfile.ComparedVotersFile;
 import io.etcdaws.membership.peersfile.FilesystemPeersFile;
 import io.etcdaws.membership.peersfile.HighestLogIndexFile;
+import io.etcdaws.membership.peersfile.LastAgreementFile;
 import io.etcdaws.membership.peersfile.PeersFile;
 import io.etcdaws.membership.report.InterventionAuditRecord;
 import io.etcdaws.membership.round.RunResult;
@@ -174,7 +174,7 @@ final class PeriodicAssembly implements JobRegistry.Reports {
                 () -> new PeriodicRestoreAccess(system, settings, downloads),
                 new JobRegistry.LocalStores(
                         new DatabaseDirectory(settings.local().dataDirectory().path()),
-                        new ComparedVotersFile(settings.local().peersFile().path()),
+                        new LastAgreementFile(settings.local().peersFile().path()),
                         settings.local().dataDirectory().data()::keepVerdict,
                         new HighestLogIndexFile(
                                 settings.local().peersFile().path(),

@@ -706,31 +706,19 @@ class SnapshotJobsTest {
         });
     }
 
-    @ParameterizedTest
-    @CsvSource({"AGREES, true, false", "UNKNOWN, false, true", "AGREES, false, false"})
-    void notesEachDifferenceThatItKnowsUntilItIsOver(Verdict verdict, boolean isOtherOutvoted, boolean isDisputed)
-            throws IOException {
+    @Test
+    void notesTheVerdictAgainstItsMemberUntilThatAgreesAgain() throws IOException {
         DataDirectory.Identity own = new DataDirectory.Identity(Samples.A.id(), Samples.CLUSTER);
         List<MemberId> members = List.of(Samples.A.id(), Samples.B.id());
-        Set<MemberId> outvoted = isOtherOutvoted ? Set.of(Samples.B.id()) : Set.of();
-        agreement = new OwnDataAgreement(verdict, Optional.of(own), Optional.empty(), List.of(), outvoted, isDisputed);
-        round();
 
+        agreement = new OwnDataAgreement(Verdict.DIFFERS, Optional.of(own), Optional.empty(), List.of());
+        round();
         assertEquals(
-                isDisputed ? Set.of(own.member()) : outvoted,
-                DataDifferenceMarkerFile.marked(snapshots.group(), Samples.CLUSTER, members));
-        assertEquals(List.of(), store.list("@differs/"), "a restore must not take it for a verdict");
+                Set.of(own.member()), DataDifferenceMarkerFile.marked(snapshots.group(), Samples.CLUSTER, members));
 
         agreement = new OwnDataAgreement(Verdict.AGREES, Optional.of(own), Optional.empty(), List.of());
         round();
         assertEquals(Set.of(), DataDifferenceMarkerFile.marked(snapshots.group(), Samples.CLUSTER, members));
-
-        agreement = new OwnDataAgreement(
-                Verdict.DIFFERS, Optional.of(own), Optional.empty(), List.of(), Set.of(own.member()), false);
-        round();
-        assertEquals(
-                Set.of(own.member()), DataDifferenceMarkerFile.marked(snapshots.group(), Samples.CLUSTER, members));
-        assertEquals(List.of(), store.list("@doubts/"));
     }
 
     private String drill(SnapshotRepository in, Snapshot snapshot, Observation seen) throws IOException {

@@ -77,7 +77,8 @@ enum GroupCase {
         Files.createDirectories(directory);
         if (ownRevision > 0) {
             MemberFiles files = MemberFiles.in(directory);
-            files.create(Samples.A.id(), Samples.CLUSTER, new DatabaseImage(BackupCase.keysAt(ownRevision), 0));
+            files.create(
+                    Samples.A.id(), Samples.CLUSTER, new DatabaseImage(BackupCase.keysAt(ownRevision), 0), List.of());
             Files.setLastModifiedTime(files.database(), FileTime.from(BackupCase.timeOf(Samples.CLUSTER, ownRevision)));
         }
         return directory;

@@ -106,7 +106,7 @@ class ReleasedRestoreTest {
                 Optional.of(new RestoreRequestIdentity(
                         RequestedData.parse(moment), moment, Optional.empty(), false, false)),
                 true,
-                Optional.of(new ReplaceableRevisionLimit(replacing.cluster(), 1798855457569004L, Optional.empty())),
+                Optional.of(new ReplaceableRevisionLimit(replacing.cluster(), 1798855457569004L)),
                 Optional.empty(),
                 Optional.of("member.old-20270102T020518Z"),
                 new RestoreRecord.Placing(

@@ -9,7 +9,6 @@ import io.etcdaws.membership.rules.comparison.MemberDataComparison;
 import io.etcdaws.model.etcd.EtcdVersion;
 import io.etcdaws.model.etcd.Member;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -24,6 +23,9 @@ class SnapshotConfirmationTest {
             a=2 b=2 c=1 d=1 e=1 | Refuted
             a=1 b=2 c           | different data
             a=1 b=1 c=2 d=2     | different data
+            a=1 b=1+ c          | no other member gave
+            a=1 b=1+ c=1        | Confirmed
+            a=2 b=1 c=1+        | different data
             a=1 b c             | no other member gave
             a=2v b=1 c=1        | no other member gave
             a b=1 c=1           | saved it gave no hash
@@ -45,8 +47,7 @@ class SnapshotConfirmationTest {
                 .map(it -> MemberDataComparison.Reading.ofHash(it, EtcdVersion.parse("3.6.7"), 20, 15, 1))
                 .toList();
 
-        String found = SnapshotConfirmation.of(
-                        Samples.A.id(), revision, new MemberDataComparison(voters, readings, Map.of()))
+        String found = SnapshotConfirmation.of(Samples.A.id(), revision, Comparisons.of(voters, readings))
                 .toString();
 
         assertTrue(found.contains(expected), found);

@@ -10,7 +10,7 @@ import io.etcdaws.it.LabNode;
 import io.etcdaws.it.Processes;
 import io.etcdaws.it.RecordingTest;
 import io.etcdaws.it.WrongValue;
-import io.etcdaws.membership.peersfile.ComparedVotersFile;
+import io.etcdaws.membership.peersfile.LastAgreementFile;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -43,10 +43,8 @@ class ConfirmedSnapshotIT extends RecordingTest {
                 .untilAsserted(() -> assertSays(
                         sick.run("snapshot", "list", "--output", "json").succeeded(), "confirmedBy"));
         Awaitility.await("the first comparison")
-                .until(() -> new ComparedVotersFile(sick.peersFile())
-                        .read()
-                        .ifKnown()
-                        .isPresent());
+                .until(() ->
+                        new LastAgreementFile(sick.peersFile()).read().ifKnown().isPresent());
         awaitTag(group);
 
         WrongValue.plant(sick);

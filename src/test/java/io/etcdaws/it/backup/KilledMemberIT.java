@@ -9,11 +9,13 @@ import io.etcdaws.it.LabGroup;
 import io.etcdaws.it.LabNode;
 import io.etcdaws.it.Processes;
 import io.etcdaws.it.RecordingTest;
+import io.etcdaws.it.RestoringTest;
 import io.etcdaws.it.Tools.Etcd;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.datadir.DatabaseFile;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
@@ -21,6 +23,8 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests a restore from a member whose last writes are only in its write-ahead log. */
 @Tag("replay")
@@ -121,5 +125,38 @@ class KilledMemberIT extends RecordingTest {
                 leader.run("snapshot", "restore", "latest", "--yes").succeeded(),
                 "of etcd's log, up to revision " + (committed + 1));
         assertEquals("key\nonly in the log\n", etcdctl(leader, "get key"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aRestoreOnANewNodeNamesTheSurvivorOnlyIfItsLogHasMore(boolean hasMore) {
+        LabGroup group = groupOf(3, Etcd.CURRENT, "--election-timeout=5000").serving();
+        LabNode survivor = backedUp(
+                group.nodes().stream().filter(LabGroup::leads).findFirst().orElseThrow());
+        new KeyClient(survivor).write("key", "committed");
+        survivor.run("snapshot", "save").succeeded();
+        group.nodes().stream().filter(it -> it != survivor).forEach(LabNode::terminate);
+        if (hasMore) {
+            survivor.etcdctl("--command-timeout=1s", "put", "key", "only in the log");
+        }
+        group.cloud().setDesired(2);
+        Awaitility.await("the end of the leadership").until(() -> !LabGroup.leads(survivor));
+        LabNode added = backedUp(group.launch());
+        for (LabNode node : List.of(survivor, added)) {
+            node.machine().boot();
+            node.machine().supervise();
+        }
+
+        Processes.Result first = added.run("snapshot", "restore", "latest", "--yes");
+
+        if (hasMore) {
+            assertEnds(ExitCode.REFUSED.code(), survivor.id() + " has newer data than the plan showed", first);
+            assertEquals(0, survivor.dataSetAside());
+            survivor.run(RestoringTest.adviceIn(first, "--yes")).succeeded();
+        } else {
+            first.succeeded();
+        }
+        LabGroup.awaitMembers(List.of(survivor, added));
+        assertEquals(hasMore ? "key\nonly in the log\n" : "key\ncommitted\n", etcdctl(added, "get key"));
     }
 }

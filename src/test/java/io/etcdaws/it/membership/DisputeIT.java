@@ -4,13 +4,18 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.etcdaws.it.KeyClient;
 import io.etcdaws.it.LabGroup;
 import io.etcdaws.it.LabNode;
 import io.etcdaws.it.LiveGroup;
+import io.etcdaws.it.Processes;
 import io.etcdaws.it.ProgramLogs;
+import io.etcdaws.it.Tools.Etcd;
 import io.etcdaws.it.WholeProgramTest;
 import io.etcdaws.it.WrongValue;
 import java.time.Duration;
+import java.util.List;
+import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -18,6 +23,7 @@ import org.junit.jupiter.api.Test;
 /** A voter's instance terminates while the members have different data. Four voters are the state in the middle of a replacement. */
 @Tag("dispute")
 class DisputeIT extends WholeProgramTest {
+    private static final String AGREEMENT = "etcd-aws:founders:data";
     private static final String STAYS = "its member may have the right data";
 
     private LiveGroup withFourVoters() {
@@ -76,11 +82,79 @@ class DisputeIT extends WholeProgramTest {
         Awaitility.await("the right value")
                 .during(Duration.ofSeconds(8))
                 .until(() -> right.dataSetAside() == 0 && !hasLogged(right, "\"kind\":\"distrust\""));
-        assertEquals(
-                WrongValue.RIGHT,
-                right.etcdctl("get", WrongValue.KEY, "--consistency=s", "--print-value-only")
-                        .stdout()
-                        .strip());
+        assertEquals(WrongValue.RIGHT, valueOn(right));
+    }
+
+    @Test
+    void aFollowerThatGetsTheDatabaseOfAWrongLeaderIsNoWitness() {
+        LabGroup group = groupOf(3, Etcd.CURRENT, "--snapshot-count=20", "--snapshot-catchup-entries=10");
+        LiveGroup live = live(group).withoutWrites().formed();
+        live.withoutInvariants();
+        LabNode wrong = live.leader();
+        LabNode copy = live.follower();
+        LabNode right = group.nodes().stream()
+                .filter(it -> it != wrong && it != copy)
+                .findFirst()
+                .orElseThrow();
+        WrongValue.writeRight(wrong);
+        live.running().forEach(live::awaitWitnesses);
+
+        copy.machine().powerOff();
+        WrongValue.plant(wrong);
+        KeyClient client = new KeyClient(wrong);
+        IntStream.range(0, 60).forEach(it -> client.write("missed", "" + it));
+        Awaitility.await("the dispute").until(() -> agreement(group).contains("disputed=2"));
+        copy.machine().boot();
+        copy.machine().supervise();
+
+        Awaitility.await("the copy").until(() -> agreement(group).contains("=copy"));
+        assertEquals(WrongValue.WRONG, valueOn(copy));
+        Awaitility.await("the doubt").until(() -> hasLogged(right, "may have copied wrong data"));
+        // Neither a restart of the copy nor the loss of the tag makes the group forget it.
+        copy.machine().powerOff();
+        group.cloud().untag(AGREEMENT);
+        copy.machine().boot();
+        copy.machine().supervise();
+        LabGroup.awaitHealthy(group.nodes());
+        Awaitility.await("the right value")
+                .during(Duration.ofSeconds(8))
+                .until(() -> agreement(group).contains("=copy")
+                        && right.dataSetAside() == 0
+                        && !hasLogged(right, "\"kind\":\"distrust\""));
+        assertEquals(WrongValue.RIGHT, valueOn(right));
+        String saved = directory.resolve("right.db").toString();
+        right.run("snapshot", "save", saved).succeeded();
+
+        live.terminate(right);
+        LabNode added = live.join();
+        LabGroup.awaitMembers(List.of(wrong, copy, added));
+        for (LabNode node : live.running()) {
+            assertShowsDispute(node.run("status"));
+            assertShowsDispute(node.run("doctor"));
+        }
+
+        added.run("snapshot", "restore", saved, "--replace", "--yes").succeeded();
+        live.awaitConverged();
+        assertEquals(WrongValue.RIGHT, valueOn(wrong));
+        Awaitility.await("a new agreement").until(() -> agreement(group).startsWith(LabGroup.clusterId(added)));
+        assertFalse(agreement(group).contains("disputed"));
+    }
+
+    private static void assertShowsDispute(Processes.Result result) {
+        assertTrue(
+                result.exitCode() != 0
+                        && result.stdout().replaceAll("\\s+", " ").contains("no majority has decided"),
+                result::toString);
+    }
+
+    private static String agreement(LabGroup group) {
+        return group.cloud().tags().getOrDefault(AGREEMENT, "");
+    }
+
+    private static String valueOn(LabNode node) {
+        return node.etcdctl("get", WrongValue.KEY, "--consistency=s", "--print-value-only")
+                .stdout()
+                .strip();
     }
 
     @Test

@@ -314,7 +314,7 @@ class PeriodicIT extends SharedGroupTest {
         String[] files = node.directory()
                 .toFile()
                 .list((_, name) -> name.contains("etcd-peers")
-                        && !name.contains("witnesses")
+                        && !name.contains(".agreement")
                         && !name.contains(".start")
                         && !name.contains(".founded")
                         && !name.contains(".entry"));

@@ -78,7 +78,7 @@ class PlantedLinksTest {
         }
 
         assertInstanceOf(ReadResult.Unreadable.class, LastEtcdStartFile.read(peers));
-        assertInstanceOf(ReadResult.Unreadable.class, new ComparedVotersFile(peers).read());
+        assertInstanceOf(ReadResult.Unreadable.class, new LastAgreementFile(peers).read());
         lock(peers);
         new LastEtcdStartFile("a", 1, 1, Optional.empty()).write(peers);
         new RebuildHistory(peers).add(MemberId.parseHex("a"), Instant.now());

@@ -13,9 +13,11 @@ import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.check.Finding;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.HostAddress;
+import io.etcdaws.model.etcd.LogPosition;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.model.etcd.NextEtcdStart;
 import io.etcdaws.model.etcd.StartNote;
+import io.etcdaws.model.etcd.StoppedRevision;
 import io.etcdaws.platform.config.Defaults;
 import io.etcdaws.platform.etcd.MemberSnapshot;
 import io.etcdaws.platform.etcd.options.PeersFileSettings;
@@ -160,8 +162,10 @@ final class FakeFiles implements LocalFiles {
     }
 
     @Override
-    public OptionalLong stoppedRevision(ClusterId cluster) {
-        return stoppedRevision;
+    public Optional<StoppedRevision> stoppedRevision(ClusterId cluster) {
+        return stoppedRevision.stream()
+                .mapToObj(it -> new StoppedRevision(it, it, LogPosition.UNKNOWN))
+                .findFirst();
     }
 
     @Override

@@ -36,7 +36,7 @@ final class FakeGroupActions implements GroupActions {
     @Override
     public CompletionStage<String> write(LocalNode node, String group, RecordChange change) {
         return switch (change.part()) {
-            case CLUSTER, FOUNDERS, MARK ->
+            case CLUSTER, FOUNDERS, MARK, AGREEMENT ->
                 acceptsTags
                         ? CompletableFuture.completedFuture("tagged")
                         : calls.ask((change.part() == GroupRecord.Part.CLUSTER

@@ -19,6 +19,7 @@ import io.etcdaws.membership.peersfile.OnChangeCommandRunner;
 import io.etcdaws.membership.report.MemberJson;
 import io.etcdaws.membership.report.MembershipAuditRecord;
 import io.etcdaws.membership.rules.ConditionDetector;
+import io.etcdaws.membership.rules.comparison.Comparisons;
 import io.etcdaws.membership.rules.comparison.MemberDataComparison;
 import io.etcdaws.membership.rules.decision.Decision.Converged;
 import io.etcdaws.membership.rules.decision.Decision.Wait;
@@ -237,7 +238,7 @@ class PeriodicReconcilerTest extends PeriodicFixture {
                 "compare the members' data before a new vote",
                 last().decision().orElseThrow().summary());
         changer.expectNoMessage(Duration.ZERO);
-        comparison.complete(new MemberDataComparison(List.of(A, B), List.of(), Map.of()));
+        comparison.complete(Comparisons.of(List.of(A, B), List.of()));
         Awaitility.await().untilAsserted(() -> {
             pass(Duration.ofMillis(1));
             scanned(THREE_TAGGED);

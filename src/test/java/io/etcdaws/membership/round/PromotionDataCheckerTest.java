@@ -4,14 +4,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.etcdaws.OneThread;
 import io.etcdaws.membership.rules.Scene;
-import io.etcdaws.membership.rules.comparison.MemberDataComparison;
+import io.etcdaws.membership.rules.comparison.Comparisons;
 import io.etcdaws.model.ActionResults;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PromotionCheckResult;
 import io.etcdaws.platform.config.ReconcileSettings.Mode;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import org.apache.pekko.actor.testkit.typed.javadsl.TestProbe;
@@ -32,7 +31,7 @@ class PromotionDataCheckerTest extends ActorFixture {
         comparer = Optional.of((seen, view) -> {
             begun.ref().tell(seen);
             mayEnd.acquireUninterruptibly();
-            return new MemberDataComparison(view.voters(), List.of(), Map.of());
+            return Comparisons.of(view.voters(), List.of());
         });
         ActorRef<PromotionDataChecker.Command> checker =
                 spawn(PromotionDataChecker.create(ports(Mode.PERIODIC), actuators(), checks.ref()));

@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.membership.peersfile.ActivityLock;
-import io.etcdaws.membership.peersfile.ComparedVotersFile;
 import io.etcdaws.membership.peersfile.CustomNamePlacementFile;
 import io.etcdaws.membership.peersfile.FilesystemPeersFile;
 import io.etcdaws.membership.peersfile.HighestLogIndexFile;
+import io.etcdaws.membership.peersfile.LastAgreementFile;
 import io.etcdaws.membership.peersfile.LastEtcdStartFile;
 import io.etcdaws.membership.peersfile.PeersFileParser;
 import io.etcdaws.membership.peersfile.RebuildHistory;
@@ -17,7 +17,6 @@ import io.etcdaws.membership.round.ports.LocalFiles;
 import io.etcdaws.model.CustomNamePlacements;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.EarlierStart;
-import io.etcdaws.model.LastComparedVoters;
 import io.etcdaws.model.PeersFileState;
 import io.etcdaws.model.StoppedMemberData;
 import io.etcdaws.model.TrialStartResult;
@@ -29,6 +28,7 @@ import io.etcdaws.model.etcd.InitialCluster;
 import io.etcdaws.model.etcd.InitialCluster.Entry;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.model.etcd.NextEtcdStart;
+import io.etcdaws.model.tag.LastAgreement;
 import io.etcdaws.platform.config.Defaults;
 import io.etcdaws.platform.datadir.EtcdData;
 import io.etcdaws.platform.etcd.options.PeersFileContent;
@@ -106,11 +106,11 @@ class ReleasedPeersFilesTest {
     void opensTheFilesBesideIt(Release release, String cluster, String own, String other) {
         Path peersFile = release.files().resolve("stored/peers/etcd-peers");
         MemberId member = MemberId.parseHex(own);
-        var identity = new DataDirectory.Identity(member, ClusterId.parseHex(cluster));
 
         assertEquals(
-                Optional.of(new LastComparedVoters(identity, Set.of(member, MemberId.parseHex(other)))),
-                new ComparedVotersFile(peersFile).read().ifKnown());
+                Optional.of(
+                        LastAgreement.assumed(ClusterId.parseHex(cluster), Set.of(member, MemberId.parseHex(other)))),
+                new LastAgreementFile(peersFile).read().ifKnown());
         assertEquals(1, new RebuildHistory(peersFile).countBefore(member, Instant.parse("2026-12-27T16:00:00Z")));
     }
 

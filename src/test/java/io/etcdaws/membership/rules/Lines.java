@@ -24,9 +24,11 @@ import io.etcdaws.model.aws.LocalNode;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.FreeDiskSpace;
 import io.etcdaws.model.etcd.HostAddress;
+import io.etcdaws.model.etcd.LogPosition;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.model.etcd.PeerUrl;
+import io.etcdaws.model.etcd.StoppedRevision;
 import io.etcdaws.model.time.MonotonicTime;
 import java.time.Duration;
 import java.util.Arrays;
@@ -175,7 +177,7 @@ public final class Lines {
         }
         data = data.with(examination(words, data));
         int revision = words.indexOf("revision");
-        data = revision < 0 ? data : data.atRevision(OptionalLong.of(Long.parseLong(words.get(revision + 1))));
+        data = revision < 0 ? data : data.atRevision(Optional.of(stoppedRevision(words.get(revision + 1))));
         int written = words.indexOf("written-on");
         return written < 0 ? data : data.writtenOn(instanceId(words.get(written + 1)));
     }
@@ -258,5 +260,13 @@ public final class Lines {
             throw new IllegalArgumentException("'" + line + "' should be: " + form);
         }
         return words;
+    }
+
+    /** {@code 50}, or {@code 50+2:7:90} with two more writes in a log that ends in term 7 with entry 90. */
+    private static StoppedRevision stoppedRevision(String word) {
+        long[] numbers = Stream.of((word + "+0:0:0").split("[+:]", -1))
+                .mapToLong(Long::parseLong)
+                .toArray();
+        return new StoppedRevision(numbers[0], numbers[0] + numbers[1], new LogPosition(numbers[2], numbers[3]));
     }
 }

@@ -9,8 +9,16 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.etcdaws.membership.rules.decision.Decision;
 import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.model.ClusterTag;
+import io.etcdaws.model.GroupRecord;
+import io.etcdaws.model.Observation;
+import io.etcdaws.model.RecordChange;
 import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.aws.InstanceId;
+import io.etcdaws.platform.config.Defaults;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -71,6 +79,68 @@ class RestoreFencingRulesTest {
                 .decide()
                 .summary();
         assertTrue(summary.endsWith(decided), summary);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            50+1:7:90 | c1@50          | true
+            48+2:7:90 | c1@50          | false
+            50+1:7:90 | c1@50@log:7:89 | true
+            50+1:7:90 | c1@50@log:6:99 | true
+            50+1:7:90 | c1@50@log:7:90 | false
+            50+1:7:90 | c1@50@log:8:80 | false
+            51+0:7:90 | c1@50@log:7:90 | false
+            51+0:0:91 | c1@50@log:7:90 | true
+            51        | c1@50@log:7:90 | true
+            50+1:7:90 | c1@50@log:0:0  | false
+            51+0:7:90 | c1@50@log:0:0  | true
+            """)
+    void theWritesInASurvivorsLogCountUnlessTheRestoreHasSeenThem(String revision, String limit, boolean isNewer) {
+        String summary = scene("b", "c")
+                .data("member 1 of c1 revision " + revision)
+                .tag("restoring c2 on i-0000000b replaces c1 " + limit)
+                .decide()
+                .summary();
+
+        assertTrue(summary.endsWith(isNewer ? "c1@50@i-0000000a\"" : "set the old data on this node aside"), summary);
+    }
+
+    @Test
+    void allNodesOfALargeGroupConfirmAndTheLimitStays() {
+        List<String> ids = IntStream.range(1, 15)
+                .mapToObj("i-0123456789abcde%02x"::formatted)
+                .toList();
+        String[] instances = ids.stream()
+                .map(id -> id + " 10.0.1." + (ids.indexOf(id) + 1) + " InService running")
+                .toArray(String[]::new);
+        String limit = "f".repeat(16) + "@1798855457569004@log:12:123456789";
+        Map<String, String> tags = new HashMap<>(Map.of(
+                "etcd-aws:cluster-id",
+                "restoring " + "e".repeat(16) + " on " + ids.getFirst() + " replaces " + "f".repeat(16) + " " + limit));
+
+        for (String id : ids.subList(1, ids.size())) {
+            Scene scene = scene(instances).data("empty revision 0");
+            Observation seen = Defaults.of(scene.observation())
+                    .with("self.id", new InstanceId(id))
+                    .with("group.record", GroupRecord.in(tags))
+                    .build();
+            Decision decision = Decider.decide(seen, scene.policy());
+            RecordChange change =
+                    assertInstanceOf(Decision.WriteTag.class, decision).change();
+            assertTrue(change.value().length() <= 256, change::value);
+            tags.put(change.keyBeside("etcd-aws:cluster-id"), change.value());
+        }
+
+        GroupRecord record = GroupRecord.in(tags);
+        assertEquals(
+                ids.subList(1, ids.size()),
+                ids.stream()
+                        .filter(id -> record.hasConfirmedRestore(new InstanceId(id)))
+                        .toList());
+        assertEquals(
+                Optional.of(limit), record.cluster().flatMap(ClusterTag::limit).map(String::valueOf));
+        GroupRecord next = record.with(Optional.of(ClusterTag.parse("restoring c3 on " + ids.getFirst())));
+        assertFalse(next.hasConfirmedRestore(new InstanceId(ids.getLast())));
     }
 
     @Test

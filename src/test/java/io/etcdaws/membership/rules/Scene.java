@@ -393,6 +393,12 @@ public final class Scene {
         return this;
     }
 
+    /** Sets the group's last agreement, such as {@code c1 0.1 1 2 3}. */
+    public Scene agreement(String text) {
+        marks.put("etcd-aws:founders:data", text);
+        return this;
+    }
+
     public Scene groupName(String name) {
         groupName = name;
         return this;

@@ -115,7 +115,7 @@ class AwsGroupSourceTest extends AwsApiFixture {
         assertEquals(
                 usual,
                 Defaults.of(get(scan()))
-                        .with("record.roomForMarks", usual.record().roomForMarks())
+                        .with("record.room", usual.record().room())
                         .build());
     }
 

@@ -191,6 +191,11 @@ public final class AwsModel {
         changed();
     }
 
+    public void sweepTags() {
+        otherTags.clear();
+        changed();
+    }
+
     public void removeTag() {
         tag = Optional.empty();
         founders = Optional.empty();

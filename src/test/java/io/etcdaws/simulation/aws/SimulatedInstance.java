@@ -3,7 +3,6 @@ package io.etcdaws.simulation.aws;
 import io.etcdaws.backup.restore.ports.RestorePorts;
 import io.etcdaws.model.CustomNamePlacements;
 import io.etcdaws.model.DataDirectory.Identity;
-import io.etcdaws.model.LastComparedVoters;
 import io.etcdaws.model.TrialStartResult;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.InstanceState;
@@ -16,6 +15,7 @@ import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.model.etcd.PeerUrl;
 import io.etcdaws.model.etcd.StartNote;
+import io.etcdaws.model.tag.LastAgreement;
 import io.etcdaws.simulation.LocalReadFault;
 import io.etcdaws.simulation.StartFaults;
 import io.etcdaws.simulation.etcd.DataDisk;
@@ -49,7 +49,7 @@ public final class SimulatedInstance {
     public final Set<MemberId> rebuilt = new HashSet<>();
 
     /** The file beside the peers file. */
-    public Optional<LastComparedVoters> lastComparedVoters = Optional.empty();
+    public Optional<LastAgreement> lastAgreement = Optional.empty();
 
     /** The highest log entry, in another file there. */
     public Map<Identity, Long> notedEntry = Map.of();

@@ -26,36 +26,33 @@ final class DisputeTest {
         "ab, NO_SAFE_REBUILD",
         "abc, NO_SAFE_REBUILD",
         "aabb, NO_SAFE_REBUILD",
-        "abA, ONLY_NEW_WITNESSES",
-        "abB, ONLY_NEW_WITNESSES",
-        "aabAA, ONLY_NEW_WITNESSES"
+        "abA, NO_SAFE_REBUILD",
+        "abB, NO_SAFE_REBUILD",
+        "aabAA, NO_SAFE_REBUILD"
     })
     void onlyADisputeInWhichNobodyCanBeOutvotedIsExcused(String voters, @Nullable Excuse expected) {
         assertEquals(Optional.ofNullable(expected), of(voters).whyUnsettled());
     }
 
     @ParameterizedTest
-    @CsvSource({"abb, 1,", "abb, 2, ONLY_NEW_WITNESSES", "abbb, 2,"})
-    void votersThatHaveLeftDuringATieStillCount(String voters, int side, @Nullable Excuse expected) {
+    @CsvSource({"abb, 3,", "abb, 4, NO_SAFE_REBUILD", "abbb, 5,"})
+    void votersThatHaveLeftDuringATieStillCount(String voters, int mostVoters, @Nullable Excuse expected) {
         Dispute now = of(voters);
 
         assertEquals(
-                Optional.ofNullable(expected),
-                new Dispute(now.values(), now.witnesses(), Map.of(new MemberId(1), side)).whyUnsettled());
+                Optional.ofNullable(expected), new Dispute(now.values(), now.witnesses(), mostVoters).whyUnsettled());
     }
 
     private static Dispute of(String voters) {
         Map<MemberId, Integer> values = new HashMap<>();
-        Map<MemberId, Set<MemberId>> witnesses = new HashMap<>();
         Set<MemberId> old = new HashSet<>();
         for (int i = 0; i < voters.length(); i++) {
             MemberId voter = new MemberId(i + 1);
             values.put(voter, Character.toLowerCase(voters.charAt(i)) - 'a');
-            witnesses.put(voter, old);
             if (Character.isLowerCase(voters.charAt(i))) {
                 old.add(voter);
             }
         }
-        return new Dispute(values, witnesses, Map.of());
+        return new Dispute(values, old, 0);
     }
 }

@@ -1,6 +1,7 @@
 package io.etcdaws.simulation.checker;
 
 import io.etcdaws.model.check.Finding;
+import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.simulation.Simulation;
@@ -9,20 +10,23 @@ import io.etcdaws.simulation.etcd.DataDisk;
 import io.etcdaws.simulation.etcd.SimulatedEtcd;
 import io.etcdaws.simulation.program.Program;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 
-/** Follows which comparisons each node had the time to make, without a look at those that it did make. */
+/** Follows which comparisons the group had the time to make, without a look at those that it did make. */
 public final class Disputes extends Invariant {
     /** In milliseconds: a node compares at least in every third round. */
     private static final long COMPARED_AFTER = 3 * Program.INTERVAL.toMillis();
 
     private final Simulation world;
-    private final Map<MemberId, Set<MemberId>> witnesses = new HashMap<>();
+    private final Set<MemberId> witnesses = new HashSet<>();
+    private final Map<ClusterId, Long> formedAt = new HashMap<>();
+    private final Map<ClusterId, Integer> mostVoters = new HashMap<>();
 
-    private final Map<MemberId, Integer> sides = new HashMap<>();
+    /** The processes that have received a database, and since when no node had the time to see that. */
+    private final Map<SimulatedEtcd, Long> unseenCopies = new HashMap<>();
 
     public Disputes(Simulation world) {
         this.world = world;
@@ -30,24 +34,53 @@ public final class Disputes extends Invariant {
 
     @Override
     public void ready(SimulatedEtcd process) {
-        witnesses.putIfAbsent(process.self(), startedVoters(process));
+        long formed = formedAt.computeIfAbsent(process.disk.cluster, _ -> world.time.now());
+        if (world.time.now() - formed < 1_000 && process.snapshotsReceived == 0) {
+            witnesses.add(process.self());
+        }
+    }
+
+    public void receivesDatabase(SimulatedEtcd follower) {
+        witnesses.remove(follower.self());
+        if (follower.disk.last != null) {
+            unseenCopies.put(follower, world.time.now());
+        }
+    }
+
+    /** Whether a member has copied wrong values, and its etcd has ended before any node had the time to see the copy. */
+    boolean hasUnseenCopy() {
+        return unseenCopies.keySet().stream().anyMatch(it -> it.machine.etcd != it && it.disk.wrongValues != 0);
     }
 
     @Override
     public void tick() {
-        if (world.badData.hasChangedValues()) {
-            world.etcd.processes().stream()
-                    .filter(SimulatedEtcd::serves)
-                    .forEach(it -> sides.merge(it.self(), seenBy(it).undecidedSideOf(it.self()), Math::max));
-        }
-        if (world.steadiness.ofCluster() > COMPARED_AFTER) {
-            for (SimulatedEtcd process : world.etcd.processes()) {
-                if (canCompare(process) && seenBy(process).isInMajority(process.self())) {
-                    witnesses.put(process.self(), startedVoters(process));
-                    sides.remove(process.self());
-                }
+        boolean isSteady = world.steadiness.ofCluster() > COMPARED_AFTER;
+        unseenCopies
+                .entrySet()
+                .removeIf(it -> isSteady
+                        && it.getKey().machine.etcd == it.getKey()
+                        && world.time.now() - it.getValue() > COMPARED_AFTER);
+        for (SimulatedEtcd process : world.etcd.processes()) {
+            if (isSteady && canCompare(process) && !seenBy(process).decided().isEmpty()) {
+                Set<MemberId> agreeing = seenBy(process).decided();
+                process.state().voters().forEach(it -> witnesses.remove(it.id()));
+                witnesses.addAll(agreeing);
+                mostVoters.remove(process.disk.cluster);
+            } else if (world.badData.hasChangedValues() && process.serves() && isUndecided(process)) {
+                mostVoters.merge(process.disk.cluster, process.state().voters().size(), Math::max);
             }
         }
+    }
+
+    /** Whether the voters that a node reaches now differ, and have no majority of witnesses. */
+    private boolean isUndecided(SimulatedEtcd process) {
+        Map<MemberId, Integer> reached = new HashMap<>(seenBy(process).values());
+        reached.keySet()
+                .removeIf(it -> !world.etcd.reaches(process, it)
+                        || world.etcd.processesOf(it).noneMatch(SimulatedEtcd::serves));
+        return new Dispute(reached, witnesses, process.state().voters().size())
+                .whyUnsettled()
+                .isPresent();
     }
 
     /**
@@ -90,13 +123,6 @@ public final class Disputes extends Invariant {
                 values.put(data.self, data.wrongValues);
             }
         }
-        return new Dispute(values, witnesses, sides);
-    }
-
-    private static Set<MemberId> startedVoters(SimulatedEtcd process) {
-        return process.state().voters().stream()
-                .filter(Member::started)
-                .map(Member::id)
-                .collect(Collectors.toSet());
+        return new Dispute(values, witnesses, mostVoters.getOrDefault(process.disk.cluster, 0));
     }
 }

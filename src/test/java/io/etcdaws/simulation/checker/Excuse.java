@@ -88,9 +88,8 @@ public enum Excuse {
     /** Most voters lost their data. See "What needs an operator". */
     MAJORITY_LOST,
     /**
-     * A volume was rolled back, and the noted log entry could not reveal that. Either the volume lacks only the writes of the
-     * last 2 seconds, or of a time when periodic mode did not run, or the directory of the peers file was rolled back, too. See
-     * "Disks and copies".
+     * A volume was rolled back, and neither the noted log entry nor the mark could reveal that. The volume lacks only the writes of the
+     * last 2 seconds, or of a time when periodic mode did not run. See "Disks and copies".
      */
     ROLLED_BACK_DISK,
     /**
@@ -106,16 +105,11 @@ public enum Excuse {
     SAME_IDS_AGAIN,
     /** A member lost its disk before the cluster listed it as started. See "What needs an operator". */
     LISTED_AS_UNSTARTED,
-    /**
-     * Wrong values got a majority, because the comparison before a new vote missed them. The node with the right values keeps
-     * them only if it had compared its data before the new member joined. It had not, so it was rebuilt. See "Damage".
-     */
-    WRONG_MAJORITY,
-    /** The majority depends on members that joined after the last comparison that a node had the time for, or on voters that were lost during a tie. See "Damage". */
-    ONLY_NEW_WITNESSES,
+    /** A member received the database of a leader with wrong values, and its etcd restarted before any node could see that. See "Damage". */
+    COPY_BEFORE_RESTART,
     /** The quorum needed the vote of a member that had copied disputed values. See "Damage". */
     DISPUTED_VOTE_NEEDED,
-    /** The voters have different values, and none of the values has a majority. See "What needs an operator". */
+    /** The voters have different values, and none of the values has a majority of witnesses. See "What needs an operator". */
     NO_SAFE_REBUILD,
     /** Only a member outside the group had the right data, so no backup was made. See "What needs an operator". */
     ONLY_WRONG_DATA,
@@ -189,7 +183,7 @@ public enum Excuse {
      * longer stay could have cost the cluster. See "Forming and growing".
      */
     INSTANCE_NOT_HELD,
-    /** With {@code membership.join-as = voter}, a member gets its vote before its etcd has run. See "Forming and growing". */
+    /** With {@code membership.join-as = voter}, or if no node runs periodic mode, a member gets its vote before its etcd has run. See "Forming and growing". */
     JOIN_AS_VOTER,
     /** The group was too small to replace a root volume and keep its quorum. See "What needs an operator". */
     TOO_FEW_FOR_ROOT_VOLUME;

@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * After the restore of a lost cluster, every write is back that a surviving database or the store had, or that was acknowledged an interval
+ * After the restore of a lost cluster, every write is back that a surviving database, its log or the store had, or that was acknowledged an interval
  * and an upload before the loss while the store worked. Otherwise the operator has accepted the loss of that very write.
  */
 public final class LossCostsSeconds extends Invariant {
@@ -193,7 +193,10 @@ public final class LossCostsSeconds extends Invariant {
         return world.machines().stream()
                 .filter(it -> !it.state.terminal())
                 .filter(it -> Stream.concat(Stream.ofNullable(it.data), it.setAside.stream())
-                        .anyMatch(data -> data.hasApplied(entry) && data.wrongValues == 0 && data.original == null))
+                        .anyMatch(data -> (data.hasApplied(entry)
+                                        || (!data.damaged && data.tail().contains(entry)))
+                                && data.wrongValues == 0
+                                && data.original == null))
                 .filter(it -> !world.excusedBy.beingOutside(it) && !world.excusedBy.movedData(it))
                 .findFirst();
     }

@@ -147,7 +147,8 @@ public final class NoStepHasCostTheQuorum extends Invariant {
                         voter.id(),
                         flight.machine(),
                         flight.change() instanceof Add
-                                ? Excuse.JOIN_AS_VOTER.when(world.plan.has(Option.JOIN_AS_VOTER))
+                                ? Excuse.JOIN_AS_VOTER.when(
+                                        world.plan.has(Option.JOIN_AS_VOTER) || world.plan.has(Option.ONE_SHOT))
                                 : Excuse.UNFORESEEN_FAILURE.when(!hasWarned(voter.id(), flight)))));
     }
 

@@ -8,7 +8,6 @@ import io.etcdaws.simulation.BadData;
 import io.etcdaws.simulation.Simulation;
 import io.etcdaws.simulation.aws.SimulatedInstance;
 import io.etcdaws.simulation.etcd.ClusterState;
-import io.etcdaws.simulation.etcd.DataDisk;
 import io.etcdaws.simulation.etcd.Entry;
 import io.etcdaws.simulation.etcd.SimulatedEtcd;
 import io.etcdaws.simulation.program.InFlight;
@@ -44,53 +43,11 @@ public record RebuildInvariants(Simulation world) {
 
     /** A rebuild never removes a member with good data, and so never sets that data aside. */
     final class GoodDataIsNeverGivenUp extends Invariant {
-        /** For each member, those that had wrong values before it first compared its data. */
-        private final Map<MemberId, Set<MemberId>> wrongBefore = new HashMap<>();
-
-        /** The members for which those have become a majority. */
-        private final Set<MemberId> unwarned = new HashSet<>();
-
-        @Override
-        public void committed(SimulatedEtcd leader, Entry entry) {
-            noteWrongMajority(leader.disk.wrongValues, entry.state());
-        }
-
-        @Override
-        public void ready(SimulatedEtcd process) {
-            world.survivingDisks().forEach(disk -> noteWrongMajority(disk.wrongValues, process.state()));
-        }
-
-        /** Nodes that join copy the leader's data, also if nobody has noticed that it is wrong. */
-        private void noteWrongMajority(int wrong, ClusterState state) {
-            if (wrong == 0) {
-                return;
-            }
-            List<MemberId> holders = world.survivingDisks()
-                    .filter(disk -> disk.wrongValues == wrong)
-                    .map(disk -> disk.self)
-                    .toList();
-            for (SimulatedInstance machine : world.machines()) {
-                DataDisk data = machine.data;
-                if (data != null
-                        && machine.lastComparedVoters
-                                .filter(it -> it.of().member().equals(data.self))
-                                .isEmpty()) {
-                    wrongBefore.computeIfAbsent(data.self, _ -> new HashSet<>()).addAll(holders);
-                }
-            }
-            wrongBefore.forEach((member, early) -> {
-                if (state.hasQuorumOf(voter -> holders.contains(voter.id()) && early.contains(voter.id()))) {
-                    unwarned.add(member);
-                }
-            });
-        }
-
         @Override
         public void sent(InFlight flight) {
             if (isRebuild(flight)
                     && !flight.machine().hasData(data -> BadData.isBad(data) || data.lacksAcknowledgedEntries())
-                    && !world.excuses(
-                            Excuse.WRONG_MAJORITY, flight.machine().hasData(data -> unwarned.contains(data.self)))) {
+                    && !world.excuses(Excuse.COPY_BEFORE_RESTART, world.disputes.hasUnseenCopy())) {
                 throw violated(flight + " gives up good data");
             }
         }

@@ -5,7 +5,9 @@ import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.simulation.time.VirtualTime;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** The contents of etcd's data directory. */
@@ -128,5 +130,21 @@ public final class DataDisk {
     /** Whether this member knows that its cluster has had quorum. If so, the cluster version is decided. */
     public boolean decided() {
         return committed != null && committed.before() != null;
+    }
+
+    /** The entries of the log that the database lacks, the oldest first. */
+    public List<Entry> tail() {
+        List<Entry> tail = new ArrayList<>();
+        for (Entry entry = last;
+                entry != null && committed != null && !hasShortLog() && entry.index() > committed.index();
+                entry = entry.before()) {
+            tail.addFirst(entry);
+        }
+        return tail;
+    }
+
+    /** The index of the entry that the tail follows; 0 if there is no tail. */
+    public long tailFollows() {
+        return tail().isEmpty() ? 0 : Objects.requireNonNull(committed).index();
     }
 }

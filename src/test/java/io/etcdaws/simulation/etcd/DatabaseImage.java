@@ -17,8 +17,9 @@ import java.util.stream.IntStream;
  * A member's database as a snapshot: the smallest bbolt file that holds it, followed by its SHA-256.
  *
  * @param wrongValues see {@link DataDisk#wrongValues}
+ * @param applied the index of its last entry, or 0 if no log continues it
  */
-public record DatabaseImage(Keys keys, int wrongValues) {
+public record DatabaseImage(Keys keys, int wrongValues, long applied) {
     private static final int PAGE = 512;
     private static final int ROOT = 2;
 
@@ -31,6 +32,10 @@ public record DatabaseImage(Keys keys, int wrongValues) {
         }
     }
 
+    public DatabaseImage(Keys keys, int wrongValues) {
+        this(keys, wrongValues, 0);
+    }
+
     public byte[] toBytes() {
         List<Element> changes = new ArrayList<>();
         for (KeyChange change : keys.history()) {
@@ -39,6 +44,7 @@ public record DatabaseImage(Keys keys, int wrongValues) {
                     ByteBuffer.wrap(Keys.message(change).toBytes())));
         }
         List<Element> meta = List.of(
+                new Element("consistent_index", ByteBuffer.allocate(Long.BYTES).putLong(0, applied)),
                 new Element("finishedCompactRev", revision(keys.compacted(), 0, false)),
                 new Element("wrongValues", revision(wrongValues, 0, false)));
         ByteBuffer root =
@@ -70,7 +76,7 @@ public record DatabaseImage(Keys keys, int wrongValues) {
     public static DatabaseImage of(byte[] snapshot) throws IOException {
         List<ByteBuffer> buckets = values(ByteBuffer.wrap(snapshot), ROOT * PAGE);
         List<ByteBuffer> meta = values(buckets.get(1), HEADER);
-        long compacted = meta.get(0).getLong();
+        long compacted = meta.get(1).getLong();
         long revision = Math.max(1, compacted);
         List<KeyChange> history = new ArrayList<>();
         for (ByteBuffer value : values(buckets.get(0), HEADER)) {
@@ -79,7 +85,9 @@ public record DatabaseImage(Keys keys, int wrongValues) {
             revision = Math.max(revision, change.revision());
         }
         return new DatabaseImage(
-                new Keys(history, revision, compacted), (int) meta.get(1).getLong());
+                new Keys(history, revision, compacted),
+                (int) meta.get(2).getLong(),
+                meta.get(0).getLong());
     }
 
     private static ByteBuffer revision(long main, long sub, boolean deletion) {

@@ -1,5 +1,8 @@
 package io.etcdaws.simulation.etcd;
 
+import io.etcdaws.platform.etcd.KeyChange;
+import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -53,5 +56,13 @@ public record Entry(@Nullable Entry before, int index, int term, ClusterState st
             first = Optional.of(entry);
         }
         return first;
+    }
+
+    /** What this entry has changed in the keys. */
+    public List<KeyChange> changes() {
+        long earlier = Objects.requireNonNull(before).state.keys().revision();
+        return state.keys().history().stream()
+                .filter(it -> it.revision() > earlier)
+                .toList();
     }
 }

@@ -51,6 +51,8 @@ public final class EtcdModel {
         /** A member's client port answers from now on. */
         default void ready(SimulatedEtcd process) {}
 
+        default void receivesDatabase(SimulatedEtcd follower) {}
+
         /** A process has exited by itself. */
         default void exited(SimulatedEtcd process, int code, String why) {}
     }
@@ -67,6 +69,10 @@ public final class EtcdModel {
 
     static final long CONNECTED_AFTER = 5_000;
     private static final int MOST_UNAPPLIED_ENTRIES = 5_000;
+
+    /** A follower that is further behind gets the leader's database. */
+    public static final int MOST_KEPT_ENTRIES = 5_000;
+
     private static final long LOSS_NOTICED_AFTER = 1_000;
     private static final long TICK = 300;
     private static final long SLOW_TICK = 1_500;
@@ -320,11 +326,13 @@ public final class EtcdModel {
             follower.follow(leader.self(), leader.disk.term);
         }
         follower.missingSince = -1;
-        if (follower.disk.last == null) {
+        if (follower.disk.last == null || committed.index() - follower.disk.lastIndex() > MOST_KEPT_ENTRIES) {
+            watcher.receivesDatabase(follower);
             follower.disk.wrongValues = leader.disk.wrongValues;
             // A member closes its connections when it applies a snapshot.
             follower.snapshotsReceived++;
-            follower.stalledAt = committed.index() > MOST_UNAPPLIED_ENTRIES ? committed : null;
+            follower.stalledAt =
+                    follower.disk.last == null && committed.index() > MOST_UNAPPLIED_ENTRIES ? committed : null;
             leader.disconnects.merge(follower.self(), 1, Integer::sum);
         }
         follower.disk.last = last;

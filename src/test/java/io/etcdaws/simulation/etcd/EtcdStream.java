@@ -27,7 +27,8 @@ public abstract class EtcdStream extends BulkInputStream {
 
     /** What the member has applied now. */
     public static InputStream snapshot(SimulatedEtcd member, Duration takes) {
-        DatabaseImage image = new DatabaseImage(member.state().keys(), member.disk.wrongValues);
+        DatabaseImage image =
+                new DatabaseImage(member.state().keys(), member.disk.wrongValues, member.disk.tailFollows());
         return new EtcdStream(member) {
             @Override
             byte[] next(boolean first) {

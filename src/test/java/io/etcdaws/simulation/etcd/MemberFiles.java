@@ -2,8 +2,10 @@ package io.etcdaws.simulation.etcd;
 
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.MemberId;
+import io.etcdaws.platform.etcd.KeyChange;
 import io.etcdaws.platform.protobuf.ProtobufWriter;
 import io.etcdaws.simulation.program.Launcher;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -11,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.zip.CRC32C;
 
 /** A member's directory as real files, as far as a restore reads and writes it. The field numbers are those of etcd's log. */
 public record MemberFiles(Path directory) {
@@ -47,21 +50,50 @@ public record MemberFiles(Path directory) {
         Files.write(database(), Arrays.copyOf(snapshot, snapshot.length - 32));
     }
 
-    public void create(MemberId member, ClusterId cluster, DatabaseImage image) throws IOException {
+    public void create(MemberId member, ClusterId cluster, DatabaseImage image, List<Entry> tail) throws IOException {
         for (String name : List.of("", "snap", "wal")) {
             Files.createDirectory(directory.resolve(name));
         }
         write(image);
-        ProtobufWriter ids = new ProtobufWriter().number(1, member.value()).number(2, cluster.value());
-        ByteBuffer log = ByteBuffer.allocate(128).order(ByteOrder.LITTLE_ENDIAN);
-        for (ProtobufWriter record : List.of(
-                new ProtobufWriter().number(1, 4),
-                new ProtobufWriter().number(1, 1).message(3, ids))) {
-            int padding = -record.size() & 7;
-            log.putLong(record.size() | (0x80L + padding) << 56)
-                    .put(record.toBytes())
-                    .put(new byte[padding]);
+        ByteArrayOutputStream log = new ByteArrayOutputStream();
+        CRC32C checksum = new CRC32C();
+        append(new ProtobufWriter().number(1, 4), log);
+        append(record(1, new ProtobufWriter().number(1, member.value()).number(2, cluster.value()), checksum), log);
+        for (Entry entry : tail) {
+            ProtobufWriter data = new ProtobufWriter().number(2, entry.term()).number(3, entry.index());
+            append(record(2, entry.changes().isEmpty() ? data : data.message(4, request(entry)), checksum), log);
         }
-        Files.write(log(), log.array());
+        log.writeBytes(new byte[64]);
+        Files.write(log(), log.toByteArray());
+    }
+
+    private static ProtobufWriter request(Entry entry) {
+        ProtobufWriter transaction = new ProtobufWriter();
+        for (KeyChange change : entry.changes()) {
+            ProtobufWriter key = new ProtobufWriter().bytes(1, change.key());
+            transaction.message(
+                    2,
+                    change.isDeletion()
+                            ? new ProtobufWriter().message(3, key)
+                            : new ProtobufWriter().message(2, key.bytes(2, change.value())));
+        }
+        return new ProtobufWriter().message(6, transaction).message(100, new ProtobufWriter().number(1, entry.index()));
+    }
+
+    private static ProtobufWriter record(int type, ProtobufWriter data, CRC32C checksum) {
+        checksum.update(data.toBytes());
+        return new ProtobufWriter()
+                .number(1, type)
+                .number(2, checksum.getValue())
+                .message(3, data);
+    }
+
+    private static void append(ProtobufWriter record, ByteArrayOutputStream log) {
+        int padding = -record.size() & 7;
+        log.writeBytes(ByteBuffer.allocate(Long.BYTES + record.size() + padding)
+                .order(ByteOrder.LITTLE_ENDIAN)
+                .putLong(record.size() | (0x80L + padding) << 56)
+                .put(record.toBytes())
+                .array());
     }
 }

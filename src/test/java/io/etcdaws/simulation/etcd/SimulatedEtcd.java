@@ -39,7 +39,7 @@ public final class SimulatedEtcd {
     /** How often it has lost its connection to each member. */
     final Map<MemberId, Integer> disconnects = new HashMap<>();
 
-    int snapshotsReceived;
+    public int snapshotsReceived;
 
     /** The end of the long snapshot that it has received. Like etcd since 3.6, it cannot publish itself until it has applied a later entry. */
     @Nullable

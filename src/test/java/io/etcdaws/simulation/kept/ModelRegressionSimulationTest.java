@@ -79,7 +79,7 @@ final class ModelRegressionSimulationTest {
     }
 
     @Test
-    void aFounderThatCopiesAWrongLeaderOnlyOutvotesANodeThatHasNeverCompared() {
+    void aFounderThatCopiesAWrongLeaderOutvotesNoNodeThatHasNeverCompared() {
         KeptSchedule.of(
                         -3803502928960968911L,
                         3,
@@ -89,7 +89,7 @@ final class ModelRegressionSimulationTest {
                         Option.SNAPSHOTS)
                 .at(1_382, Kind.TWIN, 0, 19)
                 .at(11_810, Kind.CORRUPT_ALARM, 0, 16)
-                .assertReaches("EXCUSED WRONG_MAJORITY");
+                .assertReaches("may have copied wrong data");
     }
 
     @Test

@@ -15,10 +15,12 @@ import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.EtcdOptions;
 import io.etcdaws.model.etcd.FreeDiskSpace;
+import io.etcdaws.model.etcd.LogPosition;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.model.etcd.NextEtcdStart;
 import io.etcdaws.model.etcd.NextEtcdStart.Reading;
 import io.etcdaws.model.etcd.StartNote;
+import io.etcdaws.model.etcd.StoppedRevision;
 import io.etcdaws.platform.etcd.MemberSnapshot;
 import io.etcdaws.simulation.LocalReadFault;
 import io.etcdaws.simulation.Simulation;
@@ -34,7 +36,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -229,17 +230,23 @@ record DiskPort(Simulation world, Program program) implements PeersFile, LocalFi
     }
 
     @Override
-    public OptionalLong stoppedRevision(ClusterId cluster) {
+    public Optional<StoppedRevision> stoppedRevision(ClusterId cluster) {
         SimulatedInstance machine = program.machine;
         return machine.etcd != null || !world.plan.dataSeen()
-                ? OptionalLong.empty()
-                : OptionalLong.of(Stream.concat(
+                ? Optional.empty()
+                : Optional.of(Stream.concat(
                                 Stream.ofNullable(machine.data),
                                 machine.setAside.stream().reduce((_, later) -> later).stream())
                         .filter(it -> it.cluster.equals(cluster) && !it.damaged && !it.movedAway)
-                        .mapToLong(it -> keysOf(it).revision())
-                        .max()
-                        .orElse(0));
+                        .map(DiskPort::revisionOf)
+                        .reduce(StoppedRevision.NONE, StoppedRevision::orLater));
+    }
+
+    private static StoppedRevision revisionOf(DataDisk data) {
+        long saved = keysOf(data).revision();
+        long writes = data.tail().stream().filter(it -> !it.changes().isEmpty()).count();
+        int term = data.last == null || data.hasShortLog() ? 0 : data.last.term();
+        return new StoppedRevision(saved, saved + writes, new LogPosition(term, data.highestIndex()));
     }
 
     @Override

@@ -5,8 +5,8 @@ import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.maintenance.LocalDatabaseDirectory;
 import io.etcdaws.membership.change.ChangeOutcome;
-import io.etcdaws.membership.peersfile.ComparedVotersStore;
 import io.etcdaws.membership.peersfile.HighestLogIndexStore;
+import io.etcdaws.membership.peersfile.LastAgreementStore;
 import io.etcdaws.membership.round.Reconciler;
 import io.etcdaws.membership.round.RunResult;
 import io.etcdaws.membership.round.ports.Actuators;
@@ -14,12 +14,12 @@ import io.etcdaws.membership.round.ports.RoundResult;
 import io.etcdaws.membership.rules.decision.Intervention;
 import io.etcdaws.model.DataDirectory;
 import io.etcdaws.model.DataDirectory.Identity;
-import io.etcdaws.model.LastComparedVoters;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.OwnDataAgreement;
 import io.etcdaws.model.check.Finding;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.read.ReadResult;
+import io.etcdaws.model.tag.LastAgreement;
 import io.etcdaws.platform.config.Defaults;
 import io.etcdaws.platform.config.ReconcileSettings;
 import io.etcdaws.platform.config.Settings;
@@ -51,7 +51,7 @@ import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /** The real periodic mode and jobs of one copy of the program, connected to the models. */
 public final class JobPorts
-        implements LocalDatabaseDirectory, ComparedVotersStore, HighestLogIndexStore, JobRegistry.Reports {
+        implements LocalDatabaseDirectory, LastAgreementStore, HighestLogIndexStore, JobRegistry.Reports {
     public static final Duration SNAPSHOT_INTERVAL = Duration.ofSeconds(40);
     public static final Duration RETENTION = Duration.ofSeconds(60);
     public static final Duration RECOVER_AFTER = Duration.ofSeconds(20);
@@ -198,16 +198,16 @@ public final class JobPorts
     }
 
     @Override
-    public ReadResult<LastComparedVoters> read() {
-        return ReadResult.of(program.machine.lastComparedVoters);
+    public ReadResult<LastAgreement> read() {
+        return ReadResult.of(program.machine.lastAgreement);
     }
 
     @Override
-    public void write(LastComparedVoters lastComparedVoters) throws IOException {
+    public void write(LastAgreement lastAgreement) throws IOException {
         if (!program.alive() || program.machine.fileUnwritable) {
             throw new IOException("the file cannot be written");
         }
-        program.machine.lastComparedVoters = Optional.of(lastComparedVoters);
+        program.machine.lastAgreement = Optional.of(lastAgreement);
     }
 
     @Override

@@ -227,6 +227,10 @@ public final class MaintenancePort extends EtcdPort implements MaintenanceClient
                     Map.of(
                             "etcd_server_quota_backend_bytes",
                             (double) QUOTA,
+                            "etcd_snap_db_save_total_duration_seconds_count",
+                            (double) member.snapshotsReceived,
+                            "process_start_time_seconds",
+                            member.startedAt / 1000.0,
                             LOG_WRITES + "{le=\"0.128\"}",
                             fastFor / 100.0,
                             LOG_WRITES + "{le=\"+Inf\"}",

@@ -105,8 +105,14 @@ final class RecoveryRun extends SimulatedPorts implements RestorePortsProvider {
 
     @Override
     public String write(RecordChange change, Observation seen) throws CommandFailedException {
-        if (!program.alive() || (world.calls.tagRefused && change.part() == GroupRecord.Part.MARK)) {
+        if (!program.alive()
+                || (world.calls.tagRefused
+                        && Set.of(GroupRecord.Part.MARK, GroupRecord.Part.AGREEMENT)
+                                .contains(change.part()))) {
             throw new CommandFailedException(ExitCode.AWS, "autoscaling:CreateOrUpdateTags was denied");
+        }
+        if (change.part() == GroupRecord.Part.AGREEMENT) {
+            world.note(machine.id.value(), "records the agreement " + change.value());
         }
         world.aws.write(machine, change);
         return "tagged the group with " + change.value();

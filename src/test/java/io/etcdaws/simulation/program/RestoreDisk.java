@@ -59,14 +59,19 @@ final class RestoreDisk implements RestoreTargetData {
     private void show(MemberFiles files, @Nullable DataDisk data) throws IOException {
         Entry applied = data == null ? null : data.hasShortLog() ? data.applied : data.committed;
         Keys keys = applied == null ? Keys.EMPTY : applied.state().keys();
-        List<Object> state =
-                data == null ? List.of() : List.of(data, keys, data.damaged, data.wrongValues, data.notedAsDiffering);
+        List<Object> state = data == null
+                ? List.of()
+                : List.of(data, keys, data.tail(), data.damaged, data.wrongValues, data.notedAsDiffering);
         if (state.equals(shown.put(files.directory(), state))) {
             return;
         }
         ScratchDirectory.deleteTree(files.directory());
         if (data != null) {
-            files.create(data.self, data.cluster, new DatabaseImage(keys, data.wrongValues));
+            files.create(
+                    data.self,
+                    data.cluster,
+                    new DatabaseImage(keys, data.wrongValues, data.tailFollows()),
+                    data.tail());
             if (data.damaged) {
                 Files.write(files.database(), new byte[512]);
             }

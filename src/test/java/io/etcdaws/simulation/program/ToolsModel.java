@@ -60,7 +60,11 @@ public final class ToolsModel {
         ClusterState state = Launcher.PeersFileText.parse(peers).orElseThrow().initial();
         MemberFiles files =
                 MemberFiles.in(Files.createDirectory(Path.of(Objects.requireNonNull(options.get("--data-dir")))));
-        files.create(state.members().getFirst().id(), state.cluster(), new DatabaseImage(keys, image.wrongValues()));
+        files.create(
+                state.members().getFirst().id(),
+                state.cluster(),
+                new DatabaseImage(keys, image.wrongValues()),
+                List.of());
         Files.writeString(files.peers(), peers);
     }
 

@@ -7,8 +7,8 @@ import io.etcdaws.backup.snapshot.RestoreDrill;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.maintenance.LocalDatabaseDirectory;
 import io.etcdaws.membership.compare.ComparisonVerdictStore;
-import io.etcdaws.membership.peersfile.ComparedVotersStore;
 import io.etcdaws.membership.peersfile.HighestLogIndexStore;
+import io.etcdaws.membership.peersfile.LastAgreementStore;
 import io.etcdaws.platform.config.Settings;
 import io.etcdaws.platform.etcd.client.MaintenanceClient;
 import io.etcdaws.platform.jobs.Job;
@@ -55,7 +55,7 @@ public final class FaultyJobs implements AutoCloseable {
                 () -> faulty(RestorePortsProvider.class),
                 new JobRegistry.LocalStores(
                         faulty(LocalDatabaseDirectory.class),
-                        faulty(ComparedVotersStore.class),
+                        faulty(LastAgreementStore.class),
                         faulty(ComparisonVerdictStore.class),
                         faulty(HighestLogIndexStore.class)),
                 clock,

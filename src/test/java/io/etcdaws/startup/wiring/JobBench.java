@@ -11,8 +11,8 @@ import io.etcdaws.backup.store.MemoryStore;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.maintenance.LocalDatabaseDirectory;
 import io.etcdaws.membership.change.ChangeOutcome;
-import io.etcdaws.membership.peersfile.ComparedVotersStore;
 import io.etcdaws.membership.peersfile.HighestLogIndexStore;
+import io.etcdaws.membership.peersfile.LastAgreementStore;
 import io.etcdaws.membership.round.ports.Actuators;
 import io.etcdaws.membership.rules.decision.Intervention;
 import io.etcdaws.model.Observation;
@@ -46,7 +46,7 @@ public final class JobBench implements JobRegistry.Reports {
     public SnapshotStore store = new MemoryStore();
     public MaintenanceClient client = answering(MaintenanceClient.class, Map.of());
     LocalDatabaseDirectory disk = answering(LocalDatabaseDirectory.class, Map.of());
-    ComparedVotersStore witnesses = answering(ComparedVotersStore.class, Map.of());
+    LastAgreementStore agreement = answering(LastAgreementStore.class, Map.of());
     public HighestLogIndexStore entries = answering(HighestLogIndexStore.class, Map.of());
     public RestoreDrill drill = (_, _, _) -> "it is good";
     public RestorePortsProvider restores = answering(RestorePortsProvider.class, Map.of());
@@ -79,7 +79,7 @@ public final class JobBench implements JobRegistry.Reports {
                 new LazySnapshotStore(_ -> store),
                 drill,
                 () -> restores,
-                new JobRegistry.LocalStores(disk, witnesses, _ -> {}, entries),
+                new JobRegistry.LocalStores(disk, agreement, _ -> {}, entries),
                 clock,
                 conditions,
                 this);

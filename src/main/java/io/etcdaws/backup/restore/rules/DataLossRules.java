@@ -7,6 +7,7 @@ import io.etcdaws.backup.rules.DataStateVersion;
 import io.etcdaws.backup.rules.SnapshotProvenance;
 import io.etcdaws.backup.rules.TimeProof;
 import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.advice.ManualPage;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.advice.ProblemText;
 import io.etcdaws.model.advice.ProblemText.Rerun;
@@ -314,6 +315,7 @@ final class DataLossRules {
         List<DataLoss> doubts = new ArrayList<>();
         intent.until().warning().map(it -> DataLoss.unread(Need.NOTHING, it)).ifPresent(doubts::add);
         nearTheTime().ifPresent(doubts::add);
+        inDispute(data).ifPresent(doubts::add);
         if (inventory.isSuspect(data)) {
             doubts.add(DataLoss.distrusted(
                     Need.NOTHING,
@@ -338,6 +340,19 @@ final class DataLossRules {
                         && it.name().equals(data.name()))
                 .forEach(it -> doubts.add(DataLoss.distrusted(Need.ACCEPTED_LOSS, it.why(), it.remedy())));
         return doubts.stream();
+    }
+
+    /** Returns the doubt about all data of a cluster that has an open dispute. Its backup may come from either side. */
+    private Optional<DataLoss> inDispute(RestoreCandidate data) {
+        return inventory
+                .group()
+                .flatMap(seen -> seen.group().record().agreement())
+                .filter(it -> it.isDisputed() && inventory.inCluster(data).isOf(it.cluster()))
+                .map(_ -> DataLoss.distrusted(
+                        unlessDeliberate(intent, Need.ACCEPTED_LOSS),
+                        "this data may have wrong values: the data of the members has differed, and no majority has decided which is right",
+                        Fix.of("to choose the data yourself, see "
+                                + ManualPage.RUNBOOKS.section("The data of a member differs"))));
     }
 
     private Optional<DataLoss> nearTheTime() {

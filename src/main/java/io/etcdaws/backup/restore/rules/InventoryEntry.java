@@ -8,6 +8,7 @@ import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.check.SafetyCheckResult;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.HostAddress;
+import io.etcdaws.model.etcd.LogPosition;
 import io.etcdaws.model.etcd.SnapshotId;
 import io.etcdaws.model.tag.BackupLocationsTag;
 import java.time.Duration;
@@ -151,7 +152,7 @@ public sealed interface InventoryEntry
      * The log of a database on this node has later requests, which a restore of that database applies. They do not raise its rank above data with a
      * later revision: a leader that was cut off can have requests that the cluster never accepted.
      */
-    record LogTail(RestoreCandidate database, long mostRevisions) implements InventoryEntry {}
+    record LogTail(RestoreCandidate database, long mostRevisions, LogPosition last) implements InventoryEntry {}
 
     /** The log of a database on this node is missing, cut off or damaged, so any number of acknowledged writes may follow what can be read. */
     record BrokenLog(RestoreCandidate database) implements InventoryEntry {}

@@ -7,6 +7,7 @@ import io.etcdaws.backup.rules.SnapshotProvenance;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.etcd.LogPosition;
 import io.etcdaws.model.etcd.SnapshotId;
 import io.etcdaws.model.tag.AutomaticRecoveryRecord;
 import io.etcdaws.model.tag.ReplaceableRevisionLimit;
@@ -57,8 +58,8 @@ public final class RestoreInventory {
     private InventoryEntry placedEntry(InventoryEntry entry) {
         return switch (entry) {
             case RestoreCandidate data -> placed(data);
-            case InventoryEntry.LogTail(RestoreCandidate database, long mostRevisions) ->
-                new InventoryEntry.LogTail(placed(database), mostRevisions);
+            case InventoryEntry.LogTail(RestoreCandidate database, long mostRevisions, LogPosition last) ->
+                new InventoryEntry.LogTail(placed(database), mostRevisions, last);
             case InventoryEntry.BrokenLog(RestoreCandidate database) -> new InventoryEntry.BrokenLog(placed(database));
             case InventoryEntry.LostFilesCheck _,
                     InventoryEntry.Continuation _,

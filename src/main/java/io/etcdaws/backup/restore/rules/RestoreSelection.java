@@ -6,6 +6,7 @@ import io.etcdaws.backup.rules.DataStateVersion;
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.etcd.LogPosition;
 import io.etcdaws.model.tag.ReplaceableRevisionLimit;
 import io.etcdaws.model.tag.RequestedRestoreSource;
 import java.util.Comparator;
@@ -186,7 +187,20 @@ public final class RestoreSelection {
                 .map(tag -> ClusterId.parseHex(tag.cluster()))
                 .or(inventory()::newestCluster)
                 .or(() -> seen.tag().flatMap(ClusterTag::limit).map(ReplaceableRevisionLimit::cluster))
-                .map(cluster -> shownOf(cluster, data));
+                .map(cluster -> shownOf(cluster, data).withLog(logSeenOf(cluster)));
+    }
+
+    /** Returns the end of this node's log of a cluster. The plan has applied its writes, or has said which of them it gives up. */
+    private Optional<LogPosition> logSeenOf(ClusterId cluster) {
+        if (!intent().wantsLatest()) {
+            return Optional.of(ReplaceableRevisionLimit.ANY_LOG);
+        }
+        return inventory()
+                .all(InventoryEntry.LogTail.class)
+                .filter(it -> inventory().inCluster(it.database()).isOf(cluster)
+                        && !inventory().isSuspect(it.database()))
+                .map(InventoryEntry.LogTail::last)
+                .reduce((one, other) -> one.covers(other) ? one : other);
     }
 
     /**

@@ -4,7 +4,6 @@ import io.etcdaws.backup.restore.rules.DataLoss.Need;
 import io.etcdaws.backup.restore.rules.RestoreCandidate.Kind;
 import io.etcdaws.backup.rules.DataStateVersion;
 import io.etcdaws.membership.rules.advice.NodeFaultAdvice;
-import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.ObservationText;
@@ -16,7 +15,6 @@ import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.ProblemText;
 import io.etcdaws.model.advice.ProblemText.Rerun;
 import io.etcdaws.model.aws.Instance;
-import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.etcd.ClusterId;
 import java.util.List;
 import java.util.Optional;
@@ -209,12 +207,8 @@ public record UnreadNodeDataRules(RestoreCandidateRanking ranking, Observation s
 
     /** Returns the instances with unread data that could still start it. Nodes that have given up their data for an earlier restore are left out. */
     List<Instance> unfenced(RestoreCandidate data) {
-        List<InstanceId> fenced = seen.tag()
-                .flatMap(ClusterTag::restore)
-                .map(ClusterTag.PendingRestore::fenced)
-                .orElse(List.of());
         return unreadInstances(data).stream()
-                .filter(instance -> !fenced.contains(instance.id()))
+                .filter(instance -> !seen.group().record().hasConfirmedRestore(instance.id()))
                 .toList();
     }
 

@@ -17,10 +17,10 @@ import io.etcdaws.model.etcd.LocalEtcdEvidence;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.model.etcd.NextEtcdStart;
 import io.etcdaws.model.etcd.StartNote;
+import io.etcdaws.model.etcd.StoppedRevision;
 import io.etcdaws.platform.etcd.MemberSnapshot;
 import java.io.IOException;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.regex.Pattern;
 
 /** The files on this machine. All calls block, but only {@link #tryData} and {@link #stoppedSnapshot} can take long. */
@@ -48,7 +48,7 @@ public interface LocalFiles {
             return with(dataDirectory.with(found), nextStart);
         }
 
-        public Contents atRevision(OptionalLong revision) {
+        public Contents atRevision(Optional<StoppedRevision> revision) {
             return with(dataDirectory.atRevision(revision), nextStart);
         }
 
@@ -114,10 +114,10 @@ public interface LocalFiles {
     StoppedEtcdExamination examine();
 
     /**
-     * Returns the highest revision of a cluster in the database, or in the database that was set aside last, for example by a failed restore. The
+     * Returns the highest revision of a cluster in the data, or in the data that was set aside last, for example by a failed restore. The
      * result is 0 if both are missing or damaged, and empty if an etcd runs or they cannot be read.
      */
-    OptionalLong stoppedRevision(ClusterId cluster);
+    Optional<StoppedRevision> stoppedRevision(ClusterId cluster);
 
     /** Reads the database as a snapshot. The stream fails if an etcd uses the database meanwhile. */
     MemberSnapshot stoppedSnapshot() throws IOException;

@@ -5,7 +5,7 @@ import io.etcdaws.model.advice.ManualPage;
 import io.etcdaws.model.check.Finding;
 import io.etcdaws.model.etcd.EtcdVersion;
 import io.etcdaws.model.etcd.Member;
-import io.etcdaws.model.etcd.MemberId;
+import io.etcdaws.model.tag.LastAgreement;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What the voters have said about their data. Only a majority of all voters that agrees among itself can say that a member differs.
+ * What the voters have said about their data. Only a majority of all voters that has enough {@link Witnesses} can say that a member differs.
  *
  * <p>Limit: after {@code etcdctl compact 0} and another compaction at the current revision, new damage is detected only after the
  * next write.
@@ -23,7 +23,8 @@ import java.util.stream.Stream;
  * @param readings may include those of learners. They never count for a majority, because their data is a copy
  * @param unread why a voter that was asked has no reading
  */
-public record MemberDataComparison(List<Member> voters, List<Reading> readings, Map<Member, String> unread) {
+public record MemberDataComparison(
+        List<Member> voters, List<Reading> readings, Map<Member, String> unread, Witnesses witnesses) {
     /**
      * One member's answer. Sound members have the same content at the same point.
      *
@@ -61,9 +62,9 @@ public record MemberDataComparison(List<Member> voters, List<Reading> readings, 
         unread = Map.copyOf(unread);
     }
 
-    /** Returns the voters that agree with each other if they are more than half of all voters, and otherwise an empty list. */
+    /** Returns the voters that agree with each other if they decide which data is right, and otherwise an empty list. */
     public List<Member> majority() {
-        return ofMajority().stream().map(Reading::member).toList();
+        return members(ofMajority());
     }
 
     /** Returns the voters of the majority, and the learners that agree with them. */
@@ -75,16 +76,14 @@ public record MemberDataComparison(List<Member> voters, List<Reading> readings, 
                 .toList();
     }
 
-    /** Returns the voters that have the same data as this member. */
-    List<Member> sideOf(MemberId member) {
-        return readings.stream()
-                .filter(one -> one.member().voter()
-                        && readings.stream().anyMatch(own -> own.member().id().equals(member) && own.agreesWith(one)))
-                .map(Reading::member)
-                .toList();
+    private List<Reading> ofMajority() {
+        return Optional.of(ofMostVoters())
+                .filter(same -> witnesses.decide(members(same), voters))
+                .orElse(List.of());
     }
 
-    private List<Reading> ofMajority() {
+    /** Returns the readings of more than half of all voters if they are the same, and otherwise an empty list. */
+    private List<Reading> ofMostVoters() {
         return readings.stream()
                 .map(one -> readings.stream()
                         .filter(it -> it.member().voter() && one.agreesWith(it))
@@ -92,6 +91,30 @@ public record MemberDataComparison(List<Member> voters, List<Reading> readings, 
                 .filter(same -> same.size() >= ClusterView.quorumOf(voters.size()))
                 .findFirst()
                 .orElse(List.of());
+    }
+
+    private static List<Member> members(List<Reading> of) {
+        return of.stream().map(Reading::member).toList();
+    }
+
+    /** Returns the group's record with what this comparison has shown. */
+    public LastAgreement agreement() {
+        return witnesses.after(this);
+    }
+
+    /** Returns whether voters contradict each other that nobody has outvoted, or whether all voters agree with data that was outvoted. */
+    boolean leavesVotersUndecided() {
+        List<Member> counted = witnesses.notOutvoted(voters);
+        List<Reading> theirs =
+                readings.stream().filter(it -> counted.contains(it.member())).toList();
+        return majority().isEmpty()
+                && (theirs.stream().anyMatch(one -> theirs.stream().anyMatch(one::contradicts))
+                        || ofMostVoters().size() == voters.size());
+    }
+
+    /** Returns whether a dispute is open, and a voter may have other data than the rest. If only one side is left, no member can be spared a wrong copy. */
+    boolean mayHaveTwoSides() {
+        return agreement().isDisputed() && ofMostVoters().size() < voters.size();
     }
 
     /** Returns the members whose data differs from that of the majority. */
@@ -133,7 +156,8 @@ public record MemberDataComparison(List<Member> voters, List<Reading> readings, 
         return new MemberDataComparison(
                 voters,
                 readings.stream().filter(it -> !it.member().equals(member)).toList(),
-                more);
+                more,
+                witnesses);
     }
 
     /** Returns this comparison with one more member, which is known to differ from all that were read. */
@@ -141,7 +165,7 @@ public record MemberDataComparison(List<Member> voters, List<Reading> readings, 
         Stream<Reading> outlier =
                 readings.stream().limit(1).map(it -> new Reading(member, version, it.point(), content, it.compacted()));
         return new MemberDataComparison(
-                voters, Stream.concat(readings.stream(), outlier).toList(), unread);
+                voters, Stream.concat(readings.stream(), outlier).toList(), unread, witnesses);
     }
 
     /** Returns one line of evidence for each member that was asked. */
@@ -153,10 +177,13 @@ public record MemberDataComparison(List<Member> voters, List<Reading> readings, 
                 .toList();
     }
 
-    /** Returns the condition that reports a difference, or empty if there is no difference. */
+    /** Returns the condition that reports a difference or an open dispute, or empty if there is neither. */
     public Optional<Finding> condition() {
         if (!disputing().isEmpty()) {
-            return Optional.of(undecided("the data of " + sides() + ", and no majority of the voters agrees"));
+            return Optional.of(undecided("the data of " + sides() + whyUndecided()));
+        }
+        if (agreement().isDisputed()) {
+            return Optional.of(openDispute());
         }
         return differing().isEmpty()
                 ? Optional.empty()
@@ -166,6 +193,23 @@ public record MemberDataComparison(List<Member> voters, List<Reading> readings, 
                                 + ")",
                         "periodic mode on that node rebuilds its member. If it does not, see "
                                 + ManualPage.RUNBOOKS.section("The data of a member differs")));
+    }
+
+    /** Reports a dispute that only the group's record shows. */
+    public static Finding openDispute() {
+        return undecided(
+                "the data of the members has differed, and no majority has decided which is right. New members and copies do not count");
+    }
+
+    private String whyUndecided() {
+        List<Member> most = members(ofMostVoters());
+        List<Member> copies = most.stream().filter(it -> !witnesses.has(it)).toList();
+        if (most.isEmpty()) {
+            return ", and no majority of the voters agrees";
+        }
+        return copies.isEmpty()
+                ? ", but they are a majority only because other voters have left"
+                : ", but " + names(copies) + " may have copied wrong data";
     }
 
     /** Says who has the same data in a dispute. The smallest side comes first, because a fault most likely began there. */
@@ -183,7 +227,7 @@ public record MemberDataComparison(List<Member> voters, List<Reading> readings, 
         return sides.getFirst() + " differs from that of " + String.join(" and of ", sides.subList(1, sides.size()));
     }
 
-    static Finding undecided(String finding) {
+    private static Finding undecided(String finding) {
         return new Finding(
                 Finding.Kind.DATA_DIFFERS,
                 finding,
@@ -191,7 +235,7 @@ public record MemberDataComparison(List<Member> voters, List<Reading> readings, 
                         + " says. Do not terminate any instance");
     }
 
-    static String names(List<Member> members) {
+    private static String names(List<Member> members) {
         return members.stream().map(Member::toString).sorted().collect(Collectors.joining(", "));
     }
 }

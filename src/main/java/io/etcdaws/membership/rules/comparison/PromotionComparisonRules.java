@@ -112,7 +112,7 @@ public final class PromotionComparisonRules {
             OwnDataAgreement agreement,
             MonotonicTime ended) {
         Set<MemberId> disputed = new HashSet<>(began.promotionCheck().disputedIn(view));
-        if (comparison.showsDifference()) {
+        if (comparison.showsDifference() || comparison.mayHaveTwoSides()) {
             disputed.addAll(ComparisonFindings.ids(view.members()));
         }
         disputed.removeAll(ComparisonFindings.ids(comparison.agreeing()));
@@ -127,8 +127,8 @@ public final class PromotionComparisonRules {
     }
 
     /**
-     * Returns the dispute for which this node's voter must stay. A majority against that voter may consist of copies, so only the verdict of its own
-     * comparisons lets it go.
+     * Returns the dispute for which this node's voter must stay. If a majority is against that voter, it waits for the verdict of its own
+     * comparisons, which keeps its data out of the backup.
      */
     private static Optional<String> findUndecided(
             Member own,
@@ -140,11 +140,8 @@ public final class PromotionComparisonRules {
         if (comparison.agreeing().contains(own) || agreement.differs(identity)) {
             return Optional.empty();
         }
-        if (!comparison.disputing().isEmpty() || comparison.differing().contains(own)) {
+        if (!comparison.disputing().isEmpty() || comparison.differing().contains(own) || comparison.mayHaveTwoSides()) {
             return comparison.condition().map(Finding::message);
-        }
-        if (agreement.disputed() && agreement.of().equals(Optional.of(identity))) {
-            return Optional.of("other members have contradicted the data of " + own);
         }
         return began.promotionCheck()
                 .whyOwnVoterStays(view)

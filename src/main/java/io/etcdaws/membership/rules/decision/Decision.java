@@ -4,12 +4,14 @@ import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.ClusterView;
 import io.etcdaws.model.MembershipChange;
 import io.etcdaws.model.ObservationText;
+import io.etcdaws.model.RecordChange;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.aws.LifecycleTransition;
 import io.etcdaws.model.etcd.InitialCluster;
 import io.etcdaws.model.etcd.Member;
+import java.util.Optional;
 
 /**
  * What this node does next, as plain data with its reason. {@code DecisionExecutor} carries it out, and {@code DecisionJson} shows it.
@@ -152,15 +154,33 @@ public sealed interface Decision {
         }
     }
 
-    /** Record on the group which cluster it has. */
-    record WriteTag(ClusterTag tag, DecisionReason reason) implements Decision {
-        /** Returns whether the tag says that this instance has no data that could start beside a restore. */
+    /**
+     * Record on the group which cluster it has.
+     *
+     * @param confirmingMark is written instead, if the tag has no room for this node's confirmation of its restore
+     */
+    record WriteTag(ClusterTag tag, Optional<RecordChange> confirmingMark, DecisionReason reason) implements Decision {
+        public WriteTag(ClusterTag tag, DecisionReason reason) {
+            this(tag, Optional.empty(), reason);
+        }
+
+        public RecordChange change() {
+            return confirmingMark.orElseGet(() -> RecordChange.of(tag));
+        }
+
+        /** Returns whether the change says that this instance has no data that could start beside a restore. */
         public boolean confirmsRestoreFor(InstanceId instance) {
-            return tag.restore().filter(it -> it.fenced().contains(instance)).isPresent();
+            return confirmingMark.isPresent()
+                    || tag.restore()
+                            .filter(it -> it.fenced().contains(instance))
+                            .isPresent();
         }
 
         @Override
         public String summary() {
+            if (confirmingMark.isPresent()) {
+                return "confirm the restore of cluster " + tag.cluster() + " in this node's mark";
+            }
             return tag.toString().equals(tag.cluster())
                     ? "tag the group with cluster " + tag
                     : "set the group's tag to \"" + tag + "\"";

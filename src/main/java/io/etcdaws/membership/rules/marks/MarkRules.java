@@ -115,6 +115,11 @@ public record MarkRules(Observation observation) {
                 .flatMap(own -> own().filter(it -> it.isOf(own.member(), own.cluster())));
     }
 
+    /** Returns a mark with the entry that was read at a stop. The files of a stopped etcd may have been rolled back, so they never lower a mark. */
+    public static MemberMark advanced(MemberMark mark, long entry, boolean periodicGoesOn) {
+        return mark.at(Math.max(mark.entry(), entry), periodicGoesOn);
+    }
+
     /** The founders' marks must stay while the tag only announces their cluster. The place of an instance that leaves may be taken already. */
     private boolean isRecorded(ClusterId cluster) {
         return observation.isExpected()
@@ -137,6 +142,13 @@ public record MarkRules(Observation observation) {
                 .map(place -> RecordChange.of(place, mark));
     }
 
+    /** Returns the change that confirms a restore in this node's mark. The rest of the mark stays, because the restore may be cancelled. */
+    public Optional<RecordChange> toConfirm(ClusterId restored) {
+        return toWrite(
+                own().orElseGet(() -> MemberMark.beforeStart(observation.self().id(), restored, Optional.empty()))
+                        .confirming(restored));
+    }
+
     private Optional<Integer> freePlace() {
         ScalingGroup group = observation.group();
         GroupRecord record = group.record();
@@ -150,7 +162,7 @@ public record MarkRules(Observation observation) {
                 .mapToInt(it -> it.getKey());
         IntStream unused = IntStream.rangeClosed(1, GroupRecord.MOST_TAGS)
                 .filter(place -> !record.marks().containsKey(place))
-                .limit(Math.max(0, record.roomForMarks()));
+                .limit(Math.max(0, record.room()));
         return IntStream.concat(left, unused).boxed().skip(earlier).findFirst();
     }
 }

@@ -138,9 +138,19 @@ public record MemberMetrics(Map<String, Double> values, Optional<Instant> at) {
         return PeerDetails.of(
                 membersWith(ROUND_TRIPS),
                 disconnects(),
-                values.getOrDefault("etcd_snap_db_save_total_duration_seconds_count", 0.0)
-                        .intValue(),
+                snapshotsReceived(),
                 startedAt().flatMap(start -> at.map(now -> Duration.between(start, now))));
+    }
+
+    private int snapshotsReceived() {
+        return values.getOrDefault("etcd_snap_db_save_total_duration_seconds_count", 0.0)
+                .intValue();
+    }
+
+    /** Returns a short word that changes with each database that the member receives from a leader. It is empty if this etcd has received none since its start. */
+    public String databasesReceived() {
+        long start = startedAt().map(Instant::getEpochSecond).orElse(0L);
+        return snapshotsReceived() == 0 ? "" : Long.toHexString((start * 31 + snapshotsReceived()) & 0xffffff);
     }
 
     private Map<MemberId, Integer> disconnects() {

@@ -27,8 +27,10 @@ import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.DatabaseStatus;
 import io.etcdaws.model.etcd.HostAddress;
+import io.etcdaws.model.etcd.LogPosition;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
+import io.etcdaws.model.tag.LastAgreement;
 import io.etcdaws.model.tag.ReplaceableRevisionLimit;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -60,6 +62,7 @@ class RestoreSelectionTest {
     private PointInTime until = PointInTime.LATEST;
     private String tag = "c1";
     private Optional<RestoreCandidate> named = Optional.empty();
+    private Optional<LastAgreement> agreement = Optional.empty();
     private boolean replace;
     private boolean acceptsLoss;
 
@@ -69,7 +72,8 @@ class RestoreSelectionTest {
         Map<HostAddress, PeerState> peers = new HashMap<>();
         nodes.forEach((number, state) -> peers.put(Samples.address(number), state));
         ScalingGroup group = new ScalingGroup("etcd", instances.size(), instances, Optional.of(ClusterTag.parse(tag)));
-        return Samples.observation(M0, Samples.SELF, group, DataDirectory.EMPTY, peers);
+        Observation seen = Samples.observation(M0, Samples.SELF, group, DataDirectory.EMPTY, peers);
+        return agreement.map(seen::with).orElse(seen);
     }
 
     private RestoreSelection choice() {
@@ -322,10 +326,41 @@ class RestoreSelectionTest {
         RestoreCandidate snapshot = snapshot(ofSnapshot);
         RestoreCandidate own = RestoreCandidate.ownDatabase("/db", new DataStateVersion(Optional.of(CLUSTER), 50, T0));
         candidates.add(own);
-        findings.add(new InventoryEntry.LogTail(own, 3));
+        findings.add(new InventoryEntry.LogTail(own, 3, new LogPosition(2, 70)));
 
         assertEquals(Optional.of(taken.equals("own") ? own : snapshot), chosen());
         assertEquals(isRefused, choice().refusal().isPresent());
+        assertEquals(
+                Optional.of(new LogPosition(2, 70)),
+                choice().limit(chosen().orElseThrow()).flatMap(ReplaceableRevisionLimit::log));
+    }
+
+    @Test
+    void noLogHoldsARestoreOfOlderDataBack() {
+        RestoreCandidate snapshot = snapshot(10);
+        named = Optional.of(snapshot);
+
+        assertEquals(
+                Optional.of(ReplaceableRevisionLimit.ANY_LOG),
+                choice().limit(snapshot).flatMap(ReplaceableRevisionLimit::log));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "c1 1.1 disputed=2 1 2 3, false, true",
+        "c1 1.1 disputed=2 1 2 3, true, false",
+        "c1 1.2 1 2 3, false, false",
+        "c0 1.1 disputed=2 1 2 3, false, false"
+    })
+    void theLatestDataOfAnOpenDisputeNeedsConsent(String record, boolean isNamed, boolean isRefused) {
+        named = Optional.of(snapshot(10)).filter(_ -> isNamed);
+        agreement = LastAgreement.parse(record);
+
+        assertEquals(
+                isRefused,
+                choice().refusal()
+                        .filter(it -> it.toString().contains("may have wrong values"))
+                        .isPresent());
     }
 
     @ParameterizedTest
@@ -361,12 +396,12 @@ class RestoreSelectionTest {
         snapshot(52);
         RestoreCandidate own = RestoreCandidate.ownDatabase("/db", new DataStateVersion(Optional.of(CLUSTER), 50, T0));
         candidates.add(own);
-        findings.add(new InventoryEntry.LogTail(own, 3));
+        findings.add(new InventoryEntry.LogTail(own, 3, new LogPosition(2, 70)));
         assertTrue(
                 refusal().toString().contains("let etcd start first"), refusal().toString());
 
         candidates.remove(own);
-        findings.set(0, new InventoryEntry.LogTail(withoutQuorum(1, 50), 3));
+        findings.set(0, new InventoryEntry.LogTail(withoutQuorum(1, 50), 3, new LogPosition(2, 70)));
         assertTrue(
                 refusal().toString().contains("may have later writes"),
                 refusal().toString());

@@ -12,11 +12,10 @@ import io.etcdaws.model.check.Finding;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
+import io.etcdaws.model.tag.LastAgreement;
 import io.etcdaws.model.time.MonotonicTime;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -32,11 +31,13 @@ class ComparisonFindingsTest {
     private static final String DIFFERS = "a=2 b=1 c=1";
 
     private ComparisonFindings findings = ComparisonFindings.NONE;
+    private Optional<LastAgreement> record = Optional.empty();
     private MonotonicTime now = M0;
 
     private Verdict after(String... comparisons) {
         for (String hashes : comparisons) {
-            MemberDataComparison comparison = Comparisons.of(hashes);
+            MemberDataComparison comparison = Comparisons.of(hashes, record);
+            record = LastAgreement.parse(comparison.agreement().toString());
             now = now.plus(Duration.ofSeconds(30));
             findings = findings.about(OWN, comparison.voters()).after(comparison, now);
         }
@@ -83,11 +84,16 @@ class ComparisonFindingsTest {
 
     @Test
     void aFounderThatStartsLateProvesNothing() {
-        MemberDataComparison two = Comparisons.of("a=1 b=1");
+        Scene scene = Scene.running("a", "a leader", "b voter", "c voter");
         Member c = Comparisons.member('c');
-        List<Member> voters = new ArrayList<>(two.voters());
-        voters.add(new Member(c.id(), c.name(), c.peerUrls(), List.of(), false));
-        findings = findings.about(OWN, voters).after(new MemberDataComparison(voters, two.readings(), Map.of()), now);
+        List<Member> members = List.of(
+                Comparisons.member('a'),
+                Comparisons.member('b'),
+                new Member(c.id(), c.name(), c.peerUrls(), List.of(), false));
+        record = Optional.of(Witnesses.in(
+                        scene.observation(),
+                        scene.view().withMembers(members, scene.observation().peers()))
+                .last());
 
         assertEquals(Verdict.UNKNOWN, after("a=1 b=2 c=2"));
     }
@@ -97,7 +103,7 @@ class ComparisonFindingsTest {
         String copied = "a=1 b=2 d=2";
         after(AGREES, copied);
 
-        findings = ComparisonFindings.beginningWith(findings.lasting().orElseThrow());
+        findings = ComparisonFindings.NONE;
 
         assertEquals(Verdict.UNKNOWN, after(copied, copied, copied, copied));
     }
@@ -107,17 +113,17 @@ class ComparisonFindingsTest {
         String left = "a=1 c=2 d=2";
         after("a=1 b=1 c=1 d=1", "a=1 b=1 c=2 d=2");
 
-        findings = ComparisonFindings.beginningWith(findings.lasting().orElseThrow());
+        findings = ComparisonFindings.NONE;
 
         assertEquals(Verdict.UNKNOWN, after(left, left, left, left));
-        assertTrue(findings.agreement().disputed());
+        assertTrue(record.orElseThrow().isDisputed());
         assertTrue(findings.condition().orElseThrow().message().contains("other voters have left"));
     }
 
     @Test
     void aVoterThatReturnsDecidesATie() {
         assertEquals(Verdict.DIFFERS, after("a=1 b=1 c=1 d=1 e=1", "a=2 b=2 c=1 d=1 e", "a=2 b=2 c=1 d=1 e=1"));
-        assertFalse(findings.agreement().disputed());
+        assertFalse(record.orElseThrow().isDisputed());
     }
 
     @Test
@@ -128,6 +134,50 @@ class ComparisonFindingsTest {
     @Test
     void aNewMemberConfirmsWhatTheOldOnesHaveFound() {
         assertEquals(Verdict.PROVEN_TO_DIFFER, after(AGREES, DIFFERS, "a=2 b=1 d=1", "a=2 b=1 d=1"));
+    }
+
+    /** Each row begins after all of A, B and C have agreed. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            a follower returns with the leader's database | a=1 b=2 c; a=1 b=2 c=2+                | UNKNOWN | true
+            nobody has seen the dispute before            | a=1 b=2 c=2+                           | UNKNOWN | true
+            the copy restarts                             | a=1 b=2 c=2+; a=1 b=2 c=2              | UNKNOWN | true
+            a copy and its leader agree alone             | a b=2 c=2+; a=1 b=2 c=2                | UNKNOWN | true
+            its metrics cannot be read                    | a=1 b=2 c=2?                           | UNKNOWN | true
+            they can be read again                        | a=1 b=2 c=2?; a=1 b=2 c=2              | DIFFERS | false
+            a follower returns with its own data          | a=1 b=2 c; a=1 b=2 c=2                 | DIFFERS | false
+            a copy has agreed with all voters since       | a=2 b=2 c=2+; a=1 b=2 c=2+             | DIFFERS | false
+            the wrong member is the copy                  | a=1+ b=2 c=2                           | DIFFERS | false
+            the other side is lost                        | a=2 b=2+ c=1; a=2 b=2+; a=2 b=2+ d=2   | UNKNOWN | true
+            an outvoted member is no second side          | a=1 b=1 c=2; a=1 b c=2; a=1 b=1        | AGREES  | false
+            only outvoted data is left                    | a=2 b=1 c=1; a=2 d=2                   | DIFFERS | true
+            all voters are replaced between comparisons   | a=1 d=1+ e=1+; a=2 d=1+ e=1+           | DIFFERS | false
+            """)
+    void onlyWitnessesDecide(String what, String comparisons, Verdict verdict, boolean isDisputed) {
+        after(AGREES);
+
+        assertEquals(verdict, after(comparisons.split("; ", -1)), what);
+        assertEquals(isDisputed, record.orElseThrow().isDisputed(), what);
+    }
+
+    @Test
+    void aNewProcessReportsADisputeWhoseOtherSideIsGone() {
+        after(AGREES, "a=2 b=2+ c=1");
+        findings = ComparisonFindings.NONE;
+
+        after("a=2 b=2", "a=2 b=2", "a=2 b=2");
+
+        assertEquals(Optional.of(MemberDataComparison.openDispute()), findings.condition());
+    }
+
+    @Test
+    void neitherAnAgreementNorARestartChangesTheRecord() {
+        after("a=1 b=1+ c=1");
+        Optional<LastAgreement> first = record;
+
+        after("a=1 b=1+ c=1", "a=1 b=1+ c", AGREES);
+
+        assertEquals(first, record);
     }
 
     @Test

@@ -19,7 +19,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -32,14 +31,28 @@ class PromotionComparisonRulesTest {
 
     /** One hash for each member. A question mark is a member that gives none. */
     private static PromotionCheckResult compare(Scene scene, String hashes, OwnDataAgreement own) {
+        return compare(scene, hashes, own, false);
+    }
+
+    /** In an open dispute, one more voter had agreed than there are now. */
+    private static PromotionCheckResult compare(Scene scene, String hashes, OwnDataAgreement own, boolean disputed) {
         ClusterView view = scene.view();
         List<MemberDataComparison.Reading> readings = IntStream.range(0, hashes.length())
                 .filter(at -> hashes.charAt(at) != '?')
                 .mapToObj(at -> MemberDataComparison.Reading.ofHash(
                         view.members().get(at), new EtcdVersion(3, 6), 9, 0, hashes.charAt(at)))
                 .toList();
+        Witnesses all = Comparisons.of(view.voters(), readings).witnesses();
+        Witnesses witnesses = disputed
+                ? new Witnesses(
+                        all.last().disputed(ClusterView.quorumOf(view.voters().size() + 1)), all.received())
+                : all;
         return PromotionComparisonRules.after(
-                new MemberDataComparison(view.voters(), readings, Map.of()), view, scene.observation(), own, M0);
+                new MemberDataComparison(view.voters(), readings, Map.of(), witnesses),
+                view,
+                scene.observation(),
+                own,
+                M0);
     }
 
     private static Scene leaving(int voters, Kind notice, String lifecycle) {
@@ -72,9 +85,7 @@ class PromotionComparisonRulesTest {
         Identity own = new Identity(Samples.A.id(), scene.view().id());
 
         PromotionCheckResult check = compare(
-                scene,
-                hashes,
-                new OwnDataAgreement(verdict, Optional.of(own), Optional.empty(), List.of(), Set.of(), disputed));
+                scene, hashes, new OwnDataAgreement(verdict, Optional.of(own), Optional.empty(), List.of()), disputed);
 
         assertEquals(stays, check.undecided().isPresent());
     }

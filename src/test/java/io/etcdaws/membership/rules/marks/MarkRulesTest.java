@@ -159,9 +159,8 @@ class MarkRulesTest {
             """)
     void aMarkKeepsItsPlaceOrTakesAFreeOne(String self, String marks, int room, Integer place) {
         Scene scene = marked(Scene.running(self, "a leader", "b voter", "c voter"), marks);
-        Observation seen = Defaults.of(scene.observation())
-                .with("group.record.roomForMarks", room)
-                .build();
+        Observation seen =
+                Defaults.of(scene.observation()).with("group.record.room", room).build();
         MemberMark mark = MemberMark.beforeStart(seen.self().id(), ClusterId.parseHex("c1"), Optional.empty());
 
         assertEquals(

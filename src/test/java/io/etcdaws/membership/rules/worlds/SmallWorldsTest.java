@@ -11,6 +11,7 @@ import io.etcdaws.membership.rules.Decider;
 import io.etcdaws.membership.rules.Decisions;
 import io.etcdaws.membership.rules.Gates;
 import io.etcdaws.membership.rules.comparison.ComparisonSchedule;
+import io.etcdaws.membership.rules.comparison.Comparisons;
 import io.etcdaws.membership.rules.comparison.CorruptAlarmVoters;
 import io.etcdaws.membership.rules.comparison.MemberDataComparison;
 import io.etcdaws.membership.rules.decision.Decision;
@@ -201,13 +202,12 @@ class SmallWorldsTest {
     /** On the leader's node: its disk is slow, its hash differs, and etcd's alarm names a former member. */
     private void checkHealth(World world, ClusterView view) {
         List<Member> asked = ComparisonSchedule.order(world.seen, view);
-        MemberDataComparison comparison = new MemberDataComparison(
+        MemberDataComparison comparison = Comparisons.of(
                 view.voters(),
                 asked.stream()
                         .map(it -> MemberDataComparison.Reading.ofHash(
                                 it, new EtcdVersion(3, 6), 1, 0, view.leads(it) ? 1 : 2))
-                        .toList(),
-                Map.of());
+                        .toList());
         comparison.differing().forEach(_ -> noteReached(Rule.COMPARE_DATA, "distrust"));
         noteBroken(MaintenanceInvariants.brokenBy(comparison, world), comparison, world);
         CorruptAlarmVoters.NONE.end(Set.of(new MemberId(-1)), view, comparison).ifPresent(end -> {

@@ -280,8 +280,8 @@ public final class RestoringNodeRules {
         List<String> open = observation
                 .otherInstances()
                 .filter(instance -> instance.state() != InstanceState.TERMINATED)
-                .filter(instance ->
-                        !restore.get().fenced().contains(instance.id()) || runsOther(restored, instance, observation))
+                .filter(instance -> !observation.group().record().hasConfirmedRestore(instance.id())
+                        || runsOther(restored, instance, observation))
                 .map(ObservationText::instance)
                 .toList();
         ScalingGroup group = observation.group();
