@@ -1,7 +1,6 @@
 package io.etcdaws.membership.rules;
 
 import io.etcdaws.membership.rules.advice.ClientPortFailures;
-import io.etcdaws.membership.rules.advice.LocalEtcdAdvice;
 import io.etcdaws.membership.rules.advice.MissingQuorumAdvice;
 import io.etcdaws.membership.rules.advice.NodeFaultAdvice;
 import io.etcdaws.membership.rules.decision.Decision;
@@ -126,8 +125,8 @@ public record FormClusterRules(Observation observation, DecisionPolicy policy) {
         String why = "the group has begun to form cluster " + cluster + ", which may have data";
         return observation.mayHideData()
                 ? StartWithOwnDataRules.decide(
-                        why + ". Only that cluster can let etcd start without data. Start etcd; "
-                                + LocalEtcdAdvice.ifNeverFormed(cluster),
+                        why
+                                + ". Only that cluster can let etcd start without data. If etcd exits for that reason, status names the way out",
                         observation,
                         policy)
                 : awaitMember(cluster, RULE.because(why + ", but none of its members answers", obstacle));

@@ -47,6 +47,7 @@ public final class FindingCauses {
             new Row(Set.of(Kind.RESTORE_UNFINISHED), Set.of(Kind.NO_QUORUM, Kind.TAG_DIFFERS)),
             new Row(Set.of(Kind.ETCD_FAILS), Set.of(Kind.ETCD_EXITS, Kind.CLUSTER_LOST)),
             new Row(Set.of(Kind.ETCD_FAILS, Kind.ETCD_EXITS), Set.of(Kind.CLUSTER_DOWN, Kind.NO_CLUSTER)),
+            new Row(Set.of(Kind.DATA_UNSEEN), Set.of(Kind.NO_CLUSTER)),
             // Without a cluster that serves, a start of etcd may never succeed.
             new Row(
                     Set.of(Kind.RESTORE_UNFINISHED, Kind.NO_QUORUM, Kind.CLUSTER_LOST, Kind.CLUSTER_OUTSIDE),

@@ -198,7 +198,7 @@ class RestoreSelectionTableTest {
                 return plan.data().name() + "@" + plan.data().version().revision()
                         + plan.selection()
                                 .limit(plan.data())
-                                .map(it -> ", limit " + it)
+                                .map(it -> ", limit " + it.cluster() + "@" + it.revision())
                                 .orElse("");
             }
         } catch (CommandFailedException e) {

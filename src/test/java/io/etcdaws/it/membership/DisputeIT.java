@@ -134,7 +134,7 @@ class DisputeIT extends WholeProgramTest {
         }
 
         added.run("snapshot", "restore", saved, "--replace", "--yes").succeeded();
-        live.awaitConverged();
+        LabGroup.awaitMembers(live.running());
         assertEquals(WrongValue.RIGHT, valueOn(wrong));
         Awaitility.await("a new agreement").until(() -> agreement(group).startsWith(LabGroup.clusterId(added)));
         assertFalse(agreement(group).contains("disputed"));

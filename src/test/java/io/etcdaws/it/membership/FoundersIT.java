@@ -312,12 +312,12 @@ class FoundersIT extends WholeProgramTest {
         long sixteenMinutesAgo = Instant.now().minus(Duration.ofMinutes(16)).getEpochSecond();
         Processes.run("sed -i -E 's/ [0-9]+ / " + sixteenMinutesAgo + " /' " + node.peersFile() + ".founded");
 
-        String decided = node.onceSucceeds();
+        assertEnds(0, "status names the way out", node.run("--once"));
 
         assertTrue(node.peers().contains("STATE=existing"), node::peers);
-        String advice = decided.replaceFirst("(?s).*etcd-aws --once (--force-empty-cluster \\w+).*", "$1");
-        Result status = node.run("status");
-        assertTrue(status.stdout().contains(advice), status::toString);
+        String status = node.run("status").stdout();
+        assertTrue(status.matches("(?s)No cluster yet\nCause: [^\n]*cannot see its data\n.*"), status);
+        String advice = status.replaceFirst("(?s).*etcd-aws --once (--force-empty-cluster \\w+).*", "$1");
         node.decideAndStartEtcd(data.equals("kept") ? new String[0] : advice.split(" ", -1));
         LabGroup.awaitHealthy(List.of(node));
         assertEquals(data.equals("kept") ? "kept" : "", valueOn(node));

@@ -10,6 +10,7 @@ import io.etcdaws.Samples;
 import io.etcdaws.backup.restore.replay.ChangeReplayer;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.Member;
+import io.etcdaws.model.etcd.StoppedRevision;
 import io.etcdaws.platform.datadir.EtcdData;
 import io.etcdaws.platform.etcd.MemberSnapshot;
 import java.io.IOException;
@@ -19,7 +20,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -74,13 +74,13 @@ class StoppedDatabaseReaderTest {
     @Test
     void dataThatWasSetAsideStillCountsForItsCluster() throws IOException {
         ClusterId own = data.inspect().directory().cluster().orElseThrow();
-        OptionalLong revision =
-                OptionalLong.of(ChangeReplayer.revisionOf(data.files().database()));
-        assertEquals(revision, new StoppedDatabaseReader(data).revision(own));
+        Optional<Long> revision =
+                Optional.of(ChangeReplayer.revisionOf(data.files().database()));
+        assertEquals(revision, new StoppedDatabaseReader(data).revision(own).map(StoppedRevision::saved));
 
         data.setAside(Samples.T0);
 
-        assertEquals(revision, new StoppedDatabaseReader(data).revision(own));
-        assertEquals(OptionalLong.of(0), new StoppedDatabaseReader(data).revision(Samples.CLUSTER));
+        assertEquals(revision, new StoppedDatabaseReader(data).revision(own).map(StoppedRevision::saved));
+        assertEquals(Optional.of(StoppedRevision.NONE), new StoppedDatabaseReader(data).revision(Samples.CLUSTER));
     }
 }

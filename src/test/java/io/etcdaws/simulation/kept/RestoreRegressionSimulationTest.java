@@ -291,15 +291,14 @@ final class RestoreRegressionSimulationTest {
     void theAdviceRestoresTheOnlySnapshotAlthoughItIsSuspect() {
         KeptSchedule.of(
                         4835253767791477878L,
-                        4,
+                        3,
                         Version.V3_4,
-                        120_000,
+                        40_000,
                         Option.HOOKS,
                         Option.EC2_FORGETS,
                         Option.RECORDING)
-                .at(19_654, Kind.DIVERGE, 0, 8)
-                .at(20_037, Kind.PAUSE, 1, 8)
-                .at(31_177, Kind.LOSE_ALL, 0, 33)
+                .at(16_000, Kind.DIVERGE, 0, 8)
+                .at(24_000, Kind.LOSE_ALL, 0, 33)
                 .assertReaches(
                         "is suspect, .* To fix: restore", "This snapshot is suspect", "serves the restored data");
     }

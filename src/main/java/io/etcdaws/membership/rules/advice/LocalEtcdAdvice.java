@@ -91,17 +91,18 @@ public record LocalEtcdAdvice(Observation seen, LocalEtcdEvidence evidence) {
                 .cluster()
                 .filter(tag -> tag.forming() && tag.restore().isEmpty() && seen.mayHideData())
                 .filter(_ -> seen.peers().values().stream().allMatch(PeerState.NotServing.class::isInstance))
+                .filter(_ -> seen.files()
+                        .earlier()
+                        .founding()
+                        .filter(it -> it.untouched() && it.recent())
+                        .isEmpty())
                 .map(tag -> new Problem(
                         seen.self().id() + " does not run etcd, and may never have formed cluster " + tag.cluster()
                                 + ": etcd-aws cannot see its data",
-                        Fix.of("start etcd", ExternalCommand.START_ETCD.here()).then(ifNeverFormed(tag.cluster()))));
-    }
-
-    /** Returns the way out for a founder whose data is hidden, and that may not form its cluster a second time. */
-    public static Fix ifNeverFormed(String cluster) {
-        return Fix.of(
-                "if it exits because it has no data, and no node has data that you need, run this before its next start",
-                EtcdAwsCommand.forceEmptyCluster(cluster));
+                        Fix.of("start etcd", ExternalCommand.START_ETCD.here())
+                                .then(
+                                        "if it exits because it has no data, and no node has data that you need, run this before its next start",
+                                        EtcdAwsCommand.forceEmptyCluster(tag.cluster()))));
     }
 
     private Optional<Problem> ofListedMember() {

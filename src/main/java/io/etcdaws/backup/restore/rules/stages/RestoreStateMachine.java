@@ -400,7 +400,7 @@ public record RestoreStateMachine(RestoreRequest request, RestoreRequestIdentity
                 oldCluster(record, claim),
                 new Problem(
                         "this restore was cancelled, because " + on
-                                + " has newer data than the plan showed. Its log may have later writes, or its cluster may have accepted some since then. Only --replace with "
+                                + " has newer data than the plan showed. Its cluster may have accepted writes since then, or only its log has them. Only --replace with "
                                 + RestoreOption.ACCEPT_LOSS + " gives up such data",
                         Fix.on(
                                 on,
