@@ -46,7 +46,7 @@ final class RebuildSimulationTest {
         "5, SPOIL_DURING_REPLACEMENT, 2, 1",
         "3, COPY_WRONG_LEADER, 5, 0",
         "3, COPY_WRONG_LEADER, 40, 0",
-        "5, COPY_WRONG_LEADER, 40, 1",
+        "5, COPY_WRONG_LEADER, 40, 2",
         "1, DAMAGE, 1, 0",
         "2, DAMAGE, 1, 0",
         "2, DIVERGE, 1, 0",

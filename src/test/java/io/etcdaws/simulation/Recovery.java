@@ -8,6 +8,7 @@ import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.Member;
+import io.etcdaws.model.etcd.StartNote;
 import io.etcdaws.simulation.Plan.Option;
 import io.etcdaws.simulation.Step.Kind;
 import io.etcdaws.simulation.aws.SimulatedInstance;
@@ -97,6 +98,10 @@ public final class Recovery {
     private boolean mayStart(SimulatedInstance machine, Member member) {
         return machine.data == null
                 && machine.inGroup
+                // Nothing proves that a voter which was let start, and whose data is gone, has never voted.
+                && !(machine.startNotes.containsKey(StartNote.Kind.FOUNDED)
+                        && machine.directoryChanges != machine.changesAtFounding
+                        && member.voter())
                 // Periodic mode lets no terminating node join.
                 && (world.plan.decidesStarts() || !machine.isLeaving())
                 && !member.started()

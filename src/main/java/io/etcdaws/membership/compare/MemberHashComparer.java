@@ -233,11 +233,9 @@ public record MemberHashComparer(MaintenanceClient client, Function<HostAddress,
 
         /** Asks after the hash, so that the answer has each database that the hash may come from. */
         private Witnesses withReceived(Member member, Witnesses known) {
-            return member.voter()
-                    ? EtcdException.await(EtcdCallFutures.optional(client.metrics(endpoint(member))))
-                            .map(it -> known.told(member, it.databasesReceived()))
-                            .orElse(known)
-                    : known;
+            return EtcdException.await(EtcdCallFutures.optional(client.metrics(endpoint(member))))
+                    .map(it -> known.told(member, it.databasesReceived()))
+                    .orElse(known);
         }
 
         private Reading firstHash(Member member) {

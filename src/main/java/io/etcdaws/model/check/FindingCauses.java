@@ -54,6 +54,7 @@ public final class FindingCauses {
                     NOT_RUNNING),
             new Row(Set.of(Kind.CLUSTER_OUTSIDE), Set.of(Kind.RECOVERY_WAITS)),
             new Row(Set.of(Kind.NO_CLUSTER, Kind.CLUSTER_UNSEEN), Set.of(Kind.ETCD_STOPPED, Kind.RULE_WAITS)),
+            new Row(Set.of(Kind.DATA_DIFFERS), Set.of(Kind.LEARNER_WAITS)),
             // No node joins while a member is down, or has yet to get its vote.
             new Row(OF_MEMBERS, Set.of(Kind.NOT_JOINED)),
             new Row(Set.of(Kind.ETCD_DENIED), Set.of(Kind.STALE_MEMBER, Kind.LEARNER_WAITS, Kind.NOT_JOINED)),

@@ -26,7 +26,7 @@ import java.util.stream.Stream;
  * @param disputes how many disputes have been opened
  * @param renewals how often an agreement has changed the record
  * @param needed present while a dispute is open: this many witnesses must agree to end it
- * @param voters by the last eight digits of their ids, because a tag is short
+ * @param voters and learners, by the last eight digits of their ids, because a tag is short
  */
 public record LastAgreement(
         ClusterId cluster, int disputes, int renewals, OptionalInt needed, Map<String, Standing> voters) {

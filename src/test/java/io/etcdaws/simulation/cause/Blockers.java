@@ -32,11 +32,13 @@ record Blockers(Simulation world, SimulatedEtcd leader) {
         return Stream.concat(visibleFaults(), differing());
     }
 
-    /** No node joins while a member is down or listed at an old address, or while the group has a second cluster. */
+    /** No node joins while a member is down or listed at an old address, or while the group has a second cluster. Nor does a node that still has the wrong data of its removed member. */
     private Stream<String> visibleFaults() {
         Stream<String> strangers = world.aws
                 .inGroup()
-                .filter(it -> it.runs() && it.hasData(data -> !data.cluster.equals(leader.disk.cluster)))
+                .filter(it -> it.runs()
+                        && it.hasData(data -> !data.cluster.equals(leader.disk.cluster)
+                                || (data.wrongValues != 0 && !leader.disk.lists(data.self))))
                 .map(it -> it.id.value());
         Stream<String> moved = members()
                 .filter(member -> machineOf(member).stream()

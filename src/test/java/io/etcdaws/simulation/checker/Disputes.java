@@ -88,7 +88,13 @@ public final class Disputes extends Invariant {
      * the time to compare, and must report the difference.
      */
     public Optional<Excuse> whyUnsettled(SimulatedEtcd leader) {
-        return seenBy(leader).whyUnsettled().filter(_ -> world.steadiness.ofCluster() > COMPARED_AFTER && isReported());
+        // A learner can be the last holder of a side that no majority has outvoted.
+        boolean learnerDiffers = world.etcd.anyProcess(
+                it -> !it.voter() && leader.disk.lists(it.self()) && it.disk.wrongValues != leader.disk.wrongValues);
+        return seenBy(leader)
+                .whyUnsettled()
+                .or(() -> Excuse.NO_SAFE_REBUILD.when(learnerDiffers && !isDecided(leader)))
+                .filter(_ -> world.steadiness.ofCluster() > COMPARED_AFTER && isReported());
     }
 
     private boolean isReported() {
@@ -96,6 +102,10 @@ public final class Disputes extends Invariant {
                 .inGroup()
                 .flatMap(machine -> machine.periodic().stream())
                 .anyMatch(program -> program.jobPorts.reports(Finding.Kind.DATA_DIFFERS));
+    }
+
+    boolean isDecided(SimulatedEtcd leader) {
+        return !seenBy(leader).decided().isEmpty();
     }
 
     /** Whether a comparison on its node would now show that a majority has other values. */

@@ -138,4 +138,8 @@ public record StoredDates(Map<String, byte[]> files) {
             throw new UncheckedIOException(e);
         }
     }
+
+    boolean isConfirmed(String description) {
+        return new String(files.getOrDefault(description, new byte[0]), StandardCharsets.UTF_8).contains("confirmedBy");
+    }
 }

@@ -25,7 +25,10 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 
-/** A snapshot with a member's wrong values is marked as suspect if a right majority served when it was saved, or has outvoted the member since. */
+/**
+ * A snapshot with a member's wrong values is marked as suspect if a right majority of witnesses served when it was saved, or has outvoted the member
+ * since. If the right majority has too few witnesses, the snapshot at least does not count as confirmed.
+ */
 public final class WrongSnapshotsAreMarked extends Invariant {
     /** In milliseconds: longer than a round, in which a node sees who serves, or tries a failed job again. */
     private static final long SOON = 45_000;
@@ -70,8 +73,16 @@ public final class WrongSnapshotsAreMarked extends Invariant {
                     && world.steadiness.ofStore() > SOON
                     && hasRightMajority(file, _ -> true)
                     && !excusesHiddenVoter(file)) {
-                requireMark(file);
+                requireDoubt(file);
             }
+        }
+    }
+
+    private void requireDoubt(String file) {
+        if (world.leader().filter(world.disputes::isDecided).isPresent()) {
+            requireMark(file);
+        } else if (StoredDates.of(world).isConfirmed(file)) {
+            throw violated("snapshot " + StoredDates.idOf(file) + " has disputed values, and counts as confirmed");
         }
     }
 

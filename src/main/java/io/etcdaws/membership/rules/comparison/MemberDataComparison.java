@@ -212,7 +212,7 @@ public record MemberDataComparison(
                 : ", but " + names(copies) + " may have copied wrong data";
     }
 
-    /** Says who has the same data in a dispute. The smallest side comes first, because a fault most likely began there. */
+    /** Says who has the same data in a dispute. The side with the fewest voters comes first, because a fault most likely began there. */
     private String sides() {
         List<String> sides = readings.stream()
                 .filter(one -> readings.stream().anyMatch(one::contradicts))
@@ -221,7 +221,9 @@ public record MemberDataComparison(
                         .map(Reading::member)
                         .toList())
                 .distinct()
-                .sorted(Comparator.<List<Member>>comparingInt(List::size).thenComparing(MemberDataComparison::names))
+                .sorted(Comparator.<List<Member>>comparingLong(
+                                side -> side.stream().filter(Member::voter).count())
+                        .thenComparing(MemberDataComparison::names))
                 .map(MemberDataComparison::names)
                 .toList();
         return sides.getFirst() + " differs from that of " + String.join(" and of ", sides.subList(1, sides.size()));

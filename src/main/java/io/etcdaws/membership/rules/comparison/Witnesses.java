@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Says whose data counts in a comparison. A <i>witness</i> is a voter that has had its own data since the {@link LastAgreement}. A member that has
@@ -17,10 +18,12 @@ import java.util.Optional;
  *
  * <p>Limit: etcd counts the received databases only since its start. If it restarts before the next comparison, its copy goes unnoticed.
  *
- * @param received stands for the databases that each voter's etcd has received. It is empty for none. A voter that has not told is no witness
+ * @param received stands for the databases that each member's etcd has received. It is empty for none. A voter that has not told is no witness
+ * @param learners those that agree are recorded, too, so that each is a witness as soon as it votes
  */
-public record Witnesses(LastAgreement last, Map<MemberId, String> received) {
+public record Witnesses(LastAgreement last, Map<MemberId, String> received, List<Member> learners) {
     public Witnesses {
+        learners = List.copyOf(learners);
         received = Map.copyOf(received);
     }
 
@@ -30,13 +33,14 @@ public record Witnesses(LastAgreement last, Map<MemberId, String> received) {
                 view.voters().stream().filter(Member::started).map(Member::id).toList();
         return new Witnesses(
                 seen.group().record().agreementOf(view.id()).orElseGet(() -> LastAgreement.assumed(view.id(), started)),
-                Map.of());
+                Map.of(),
+                view.members().stream().filter(Member::learner).toList());
     }
 
-    public Witnesses told(Member voter, String databases) {
+    public Witnesses told(Member member, String databases) {
         Map<MemberId, String> more = new HashMap<>(received);
-        more.put(voter.id(), databases);
-        return new Witnesses(last, more);
+        more.put(member.id(), databases);
+        return new Witnesses(last, more, learners);
     }
 
     public boolean has(Member member) {
@@ -47,10 +51,10 @@ public record Witnesses(LastAgreement last, Map<MemberId, String> received) {
                         .isPresent();
     }
 
-    /** Returns a voter's standing, with the databases that it has received since the record. */
-    private Optional<Standing> standingOf(Member voter) {
-        String now = received.getOrDefault(voter.id(), "");
-        return last.standingOf(voter.id())
+    /** Returns a member's standing, with the databases that it has received since the record. */
+    private Optional<Standing> standingOf(Member member) {
+        String now = received.getOrDefault(member.id(), "");
+        return last.standingOf(member.id())
                 .map(it -> it.kind() == Standing.Kind.AGREED && !now.isEmpty() && !now.equals(it.received())
                         ? Standing.COPY
                         : it);
@@ -87,23 +91,22 @@ public record Witnesses(LastAgreement last, Map<MemberId, String> received) {
     LastAgreement after(MemberDataComparison comparison) {
         List<Member> voters = comparison.voters();
         Map<MemberId, Standing> standings = new HashMap<>();
-        voters.forEach(voter -> standingOf(voter).ifPresent(it -> standings.put(voter.id(), it)));
+        Stream.concat(voters.stream(), learners.stream())
+                .forEach(member -> standingOf(member).ifPresent(it -> standings.put(member.id(), it)));
         if (comparison.majority().isEmpty()) {
             return comparison.leavesVotersUndecided()
                     ? last.with(standings).disputed(neededAmong(voters))
                     : last.with(standings);
         }
-        comparison.majority().forEach(voter -> standings.put(voter.id(), agreeing(voter)));
-        comparison.differing().stream()
-                .filter(Member::voter)
-                .forEach(voter -> standings.put(voter.id(), Standing.OUTVOTED));
+        comparison.agreeing().forEach(member -> standings.put(member.id(), agreeing(member)));
+        comparison.differing().forEach(member -> standings.put(member.id(), Standing.OUTVOTED));
         return last.renewed(standings);
     }
 
     /** A witness keeps its standing, so that a restart of its etcd costs no write. */
-    private Standing agreeing(Member voter) {
-        return standingOf(voter)
+    private Standing agreeing(Member member) {
+        return standingOf(member)
                 .filter(it -> it.kind() == Standing.Kind.AGREED)
-                .orElseGet(() -> Standing.agreed(received.getOrDefault(voter.id(), "")));
+                .orElseGet(() -> Standing.agreed(received.getOrDefault(member.id(), "")));
     }
 }

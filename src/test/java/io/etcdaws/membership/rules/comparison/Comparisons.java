@@ -29,7 +29,8 @@ public final class Comparisons {
                 voters,
                 readings,
                 Map.of(),
-                new Witnesses(assumed(voters), ids(voters).stream().collect(Collectors.toMap(it -> it, _ -> ""))));
+                new Witnesses(
+                        assumed(voters), ids(voters).stream().collect(Collectors.toMap(it -> it, _ -> "")), List.of()));
     }
 
     private static LastAgreement assumed(List<Member> voters) {
@@ -59,7 +60,7 @@ public final class Comparisons {
             }
         }
         return new MemberDataComparison(
-                voters, readings, unread, new Witnesses(last.orElseGet(() -> assumed(voters)), received));
+                voters, readings, unread, new Witnesses(last.orElseGet(() -> assumed(voters)), received, List.of()));
     }
 
     static Member member(char letter) {

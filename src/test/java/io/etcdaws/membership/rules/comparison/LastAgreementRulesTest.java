@@ -6,10 +6,17 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.etcdaws.health.rules.Diagnoses;
 import io.etcdaws.health.rules.Diagnosis;
 import io.etcdaws.membership.rules.Scene;
+import io.etcdaws.membership.rules.comparison.MemberDataComparison.Reading;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.check.HealthCheckName;
+import io.etcdaws.model.etcd.EtcdVersion;
+import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.tag.LastAgreement;
 import io.etcdaws.platform.config.Defaults;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -61,5 +68,38 @@ class LastAgreementRulesTest {
         String text = Diagnoses.textOf(HealthCheckName.SAME_DATA, Diagnosis.of(Diagnoses.input(scene(record))));
 
         assertTrue(shown.isEmpty() ? text.isEmpty() : text.contains(shown), text);
+    }
+
+    @Test
+    void aLearnerThatHasAgreedIsAWitnessOnceItVotesAndNoNodeDropsItBefore() {
+        Scene scene = Scene.running("a", "a leader", "b voter", "c learner").agreement("c1 0.1 1 2");
+        Witnesses witnesses = Witnesses.in(scene.observation(), scene.view());
+        for (Member member : scene.view().members()) {
+            witnesses = witnesses.told(member, member.learner() ? "db" : "");
+        }
+        List<Reading> all = scene.view().members().stream()
+                .map(it -> Reading.ofHash(it, new EtcdVersion(3, 7), 9, 0, 1))
+                .toList();
+
+        LastAgreement agreed = new MemberDataComparison(scene.view().voters(), all, Map.of(), witnesses).agreement();
+
+        assertEquals("c1 0.2 1 2 3+db", agreed.toString());
+        Witnesses ofVoter = new Witnesses(agreed, witnesses.received(), witnesses.learners());
+        assertEquals(
+                agreed,
+                new MemberDataComparison(scene.view().voters(), all.subList(0, 2), Map.of(), ofVoter).agreement());
+        assertEquals(
+                "a",
+                Comparisons.letters(
+                        Comparisons.of("a=2 b=1 c=1+", Optional.of(agreed)).differing()));
+    }
+
+    @Test
+    void aLearnerThatWaitsInADisputeIsNoCauseOfItsOwn() {
+        Scene scene = Scene.running("a", "a leader", "b voter", "c learner").agreement("c1 1.1 disputed=2 1 2");
+
+        String text = Diagnosis.of(Diagnoses.input(scene)).toString();
+
+        assertTrue(text.contains("follow the fix for the check 'same data'"), text);
     }
 }

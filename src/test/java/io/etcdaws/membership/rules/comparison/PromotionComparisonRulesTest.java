@@ -45,7 +45,7 @@ class PromotionComparisonRulesTest {
         Witnesses all = Comparisons.of(view.voters(), readings).witnesses();
         Witnesses witnesses = disputed
                 ? new Witnesses(
-                        all.last().disputed(ClusterView.quorumOf(view.voters().size() + 1)), all.received())
+                        all.last().disputed(ClusterView.quorumOf(view.voters().size() + 1)), all.received(), List.of())
                 : all;
         return PromotionComparisonRules.after(
                 new MemberDataComparison(view.voters(), readings, Map.of(), witnesses),
