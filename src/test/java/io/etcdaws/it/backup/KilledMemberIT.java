@@ -11,6 +11,9 @@ import io.etcdaws.it.Processes;
 import io.etcdaws.it.RecordingTest;
 import io.etcdaws.it.RestoringTest;
 import io.etcdaws.it.Tools.Etcd;
+import io.etcdaws.model.ClusterTag;
+import io.etcdaws.model.GroupRecord;
+import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.datadir.DatabaseFile;
 import java.io.IOException;
@@ -131,16 +134,8 @@ class KilledMemberIT extends RecordingTest {
     @ValueSource(booleans = {true, false})
     void aRestoreOnANewNodeNamesTheSurvivorOnlyIfItsLogHasMore(boolean hasMore) {
         LabGroup group = groupOf(3, Etcd.CURRENT, "--election-timeout=5000").serving();
-        LabNode survivor = backedUp(
-                group.nodes().stream().filter(LabGroup::leads).findFirst().orElseThrow());
-        new KeyClient(survivor).write("key", "committed");
-        survivor.run("snapshot", "save").succeeded();
-        group.nodes().stream().filter(it -> it != survivor).forEach(LabNode::terminate);
-        if (hasMore) {
-            survivor.etcdctl("--command-timeout=1s", "put", "key", "only in the log");
-        }
+        LabNode survivor = loseFollowers(group, hasMore);
         group.cloud().setDesired(2);
-        Awaitility.await("the end of the leadership").until(() -> !LabGroup.leads(survivor));
         LabNode added = backedUp(group.launch());
         for (LabNode node : List.of(survivor, added)) {
             node.machine().boot();
@@ -158,5 +153,59 @@ class KilledMemberIT extends RecordingTest {
         }
         LabGroup.awaitMembers(List.of(survivor, added));
         assertEquals(hasMore ? "key\nonly in the log\n" : "key\ncommitted\n", etcdctl(added, "get key"));
+    }
+
+    /** Returns the leader, which has a snapshot of all that it has applied. */
+    private LabNode loseFollowers(LabGroup group, boolean writesOnceMore) {
+        LabNode survivor = backedUp(
+                group.nodes().stream().filter(LabGroup::leads).findFirst().orElseThrow());
+        new KeyClient(survivor).write("key", "committed");
+        survivor.run("snapshot", "save").succeeded();
+        group.nodes().stream().filter(it -> it != survivor).forEach(LabNode::terminate);
+        if (writesOnceMore) {
+            survivor.etcdctl("--command-timeout=1s", "put", "key", "only in the log");
+        }
+        Awaitility.await("the end of the leadership").until(() -> !LabGroup.leads(survivor));
+        return survivor;
+    }
+
+    /** The survivor is the last of 18 nodes to see the restore, so the tag is full by then. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void theLogOfASurvivorCountsInALargeGroup(boolean hasMore) {
+        LabGroup group = groupOf(3, Etcd.CURRENT, "--election-timeout=5000").serving();
+        LabNode survivor = loseFollowers(group, hasMore);
+        group.cloud().setDesired(18);
+        LabNode added = backedUp(group.launch());
+        List<LabNode> others =
+                Stream.generate(() -> backedUp(group.launch())).limit(16).toList();
+        added.machine().boot();
+        added.machine().supervise();
+
+        Processes.Running restore = added.start("snapshot", "restore", "latest", "--yes");
+        Awaitility.await("the restore")
+                .until(() -> GroupRecord.in(group.cloud().tags())
+                        .cluster()
+                        .flatMap(ClusterTag::restore)
+                        .isPresent());
+        for (LabNode node : others) {
+            Processes.Running once = node.start("--once");
+            Awaitility.await("the confirmation")
+                    .until(() -> GroupRecord.in(group.cloud().tags()).hasConfirmedRestore(new InstanceId(node.id())));
+            kill(once);
+        }
+        assertTrue(
+                group.cloud().tags().values().stream().anyMatch(it -> it.contains("confirms=")),
+                group.cloud().tags()::toString);
+        survivor.machine().boot();
+        survivor.machine().supervise();
+
+        Processes.Result result = restore.await(LabNode.LIMIT);
+        if (hasMore) {
+            assertEnds(ExitCode.REFUSED.code(), survivor.id() + " has newer data than the plan showed", result);
+        } else {
+            result.succeeded();
+            assertEquals("key\ncommitted\n", etcdctl(added, "get key"));
+        }
     }
 }

@@ -69,6 +69,11 @@ class UpgradeIT extends WholeProgramTest {
         live.verify();
         assertEquals(tags, group.tagsWithoutMarks());
         live.running().forEach(node -> awaitMark(group, node.id() + " " + cluster + " "));
+        Awaitility.await("the agreement")
+                .until(() -> group.cloud()
+                        .tags()
+                        .getOrDefault("etcd-aws:founders:data", "")
+                        .startsWith(cluster));
         assertTrue(live.running().stream().map(LabGroup::clusterId).allMatch(cluster::equals));
         return token;
     }

@@ -10,11 +10,13 @@ import io.etcdaws.it.LabNode;
 import io.etcdaws.it.LiveGroup;
 import io.etcdaws.it.Processes;
 import io.etcdaws.it.ProgramLogs;
+import io.etcdaws.it.Spoiling;
 import io.etcdaws.it.Tools.Etcd;
 import io.etcdaws.it.WholeProgramTest;
 import io.etcdaws.it.WrongValue;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
@@ -185,5 +187,33 @@ class DisputeIT extends WholeProgramTest {
         assertFalse(hasLogged(old, STAYS));
         live.terminate(old);
         live.verify();
+    }
+
+    @Test
+    void aWrongFollowerIsRebuiltAfterAPowerFailureAndThenTheTagsRest() {
+        LiveGroup live = live(groupOf(3)).withoutWrites().formed();
+        live.withoutInvariants();
+        LabGroup group = live.group();
+        LabNode sick = live.follower();
+        WrongValue.writeRight(live.leader());
+        live.running().forEach(live::awaitWitnesses);
+        sick.etcdctl("defrag").succeeded(); // Commits the database.
+
+        group.nodes().forEach(node -> node.machine().powerOff());
+        Spoiling.replace(Spoiling.database(sick), WrongValue.RIGHT, WrongValue.WRONG);
+        for (LabNode node : group.nodes()) {
+            node.machine().boot();
+            node.machine().supervise();
+        }
+
+        Awaitility.await("the rebuild").until(() -> sick.dataSetAside() == 1);
+        LabGroup.awaitMembers(group.nodes());
+        assertEquals(WrongValue.RIGHT, valueOn(sick));
+        AtomicLong written = new AtomicLong();
+        Awaitility.await("no further tag").during(Duration.ofSeconds(20)).until(() -> {
+            long now = group.aws().requests().getOrDefault("CreateOrUpdateTags", 0L);
+            return now > 0 && written.getAndSet(now) == now;
+        });
+        assertTrue(agreement(group).matches("\\w+ \\S+( \\w+(\\+\\w+)?){3}"), agreement(group));
     }
 }
