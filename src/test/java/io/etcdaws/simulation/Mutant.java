@@ -168,7 +168,7 @@ public final class Mutant {
             case BAD_DATA_IS_REBUILT ->
                 then(Kind.DAMAGE, 1, 0, 5_000)
                         .then(Kind.DIVERGE, 2, 0, 5_000)
-                        .nodes(4)
+                        .nodes(5)
                         .caughtBy("ConvergesInTheEnd");
             case REBUILD_NEEDS_SAFE_REST ->
                 then(Kind.FREEZE_ETCD, 0, 20_000, 21_000, 150)
