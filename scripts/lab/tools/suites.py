@@ -136,6 +136,7 @@ ALL = [
     java("failed-instances", "backup"),
     java("recording", "backup"),
     java("replay", "backup"),
+    java("survivor", "backup"),
     java("snapshots", "backup"),
     java("undo", "backup"),
     java("kubernetes", "backup", Tools.DEPLOY),

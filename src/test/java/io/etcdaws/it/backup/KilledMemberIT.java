@@ -30,7 +30,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests a restore from a member whose last writes are only in its write-ahead log. */
-@Tag("replay")
+@Tag("survivor")
 class KilledMemberIT extends RecordingTest {
     @Test
     void theLastWritesOfAKilledEtcdAreRestored() throws IOException {
@@ -169,13 +169,13 @@ class KilledMemberIT extends RecordingTest {
         return survivor;
     }
 
-    /** The survivor is the last of 18 nodes to see the restore, so the tag is full by then. */
+    /** A group of nine has up to 18 instances while they are replaced. The survivor sees the restore last, so the tag is full by then. */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void theLogOfASurvivorCountsInALargeGroup(boolean hasMore) {
         LabGroup group = groupOf(3, Etcd.CURRENT, "--election-timeout=5000").serving();
         LabNode survivor = loseFollowers(group, hasMore);
-        group.cloud().setDesired(18);
+        group.cloud().setDesired(9);
         LabNode added = backedUp(group.launch());
         List<LabNode> others =
                 Stream.generate(() -> backedUp(group.launch())).limit(16).toList();
