@@ -84,6 +84,10 @@ public record ClusterTag(
             return new PendingRestore(on, fenced, replace, other, wanted);
         }
 
+        private PendingRestore confirmedBy(List<InstanceId> instances) {
+            return new PendingRestore(on, instances, replace, limit, wanted);
+        }
+
         private PendingRestore wanting(Optional<RequestedRestoreSource> other) {
             return new PendingRestore(on, fenced, replace, limit, other);
         }
@@ -103,7 +107,7 @@ public record ClusterTag(
 
     /**
      * The oldest of the replaced clusters are forgotten if a tag cannot hold them all, then the wanted data of a restore, then the record of
-     * its recovery, and then its limit.
+     * its recovery, and then its last confirmations, which those nodes repeat in their marks. The limit always stays, because it protects writes.
      */
     public ClusterTag {
         List<String> kept = new ArrayList<>(
@@ -119,8 +123,10 @@ public record ClusterTag(
         if (text(cluster, kept, forming, restore, recovery).length() > LONGEST) {
             recovery = Optional.empty();
         }
-        if (text(cluster, kept, forming, restore, recovery).length() > LONGEST) {
-            restore = restore.map(it -> it.with(Optional.empty()));
+        while (restore.filter(it -> !it.fenced().isEmpty()).isPresent()
+                && text(cluster, kept, forming, restore, recovery).length() > LONGEST) {
+            restore = restore.map(
+                    it -> it.confirmedBy(it.fenced().subList(0, it.fenced().size() - 1)));
         }
     }
 
@@ -243,18 +249,14 @@ public record ClusterTag(
 
     /**
      * With an instance that has confirmed that it holds no old data. Those that have left the group are forgotten, because a tag is
-     * short.
+     * short. The result is empty if the tag has no room.
      */
-    public ClusterTag withFenced(InstanceId instance, ScalingGroup group) {
-        return changingRestore(it -> {
-            Stream<InstanceId> kept = it.fenced().stream().filter(group::mayReturn);
-            return new PendingRestore(
-                    it.on(), Stream.concat(kept, Stream.of(instance)).toList(), it.replace(), it.limit(), it.wanted());
-        });
-    }
-
-    public boolean fits() {
-        return toString().length() <= LONGEST;
+    public Optional<ClusterTag> withFenced(InstanceId instance, ScalingGroup group) {
+        Stream<InstanceId> kept =
+                restore.stream().flatMap(it -> it.fenced().stream()).filter(group::mayReturn);
+        List<InstanceId> all = Stream.concat(kept, Stream.of(instance)).toList();
+        return Optional.of(changingRestore(it -> it.confirmedBy(all)))
+                .filter(tag -> tag.restore.stream().allMatch(it -> it.fenced().containsAll(all)));
     }
 
     private ClusterTag changingRestore(UnaryOperator<PendingRestore> change) {

@@ -191,9 +191,9 @@ public final class RestoreFencingRules {
 
     /** Confirms in the cluster's tag, which earlier versions read, too. In a large group that tag gets full, and the node confirms in its mark. */
     private static Decision writeConfirmation(ClusterTag tag, Observation observation, DecisionReason reason) {
-        ClusterTag listed = tag.withFenced(observation.self().id(), observation.group());
-        if (listed.fits() && listed.limit().equals(tag.limit())) {
-            return write(new WriteTag(listed, reason), observation);
+        Optional<ClusterTag> listed = tag.withFenced(observation.self().id(), observation.group());
+        if (listed.isPresent()) {
+            return write(new WriteTag(listed.get(), reason), observation);
         }
         return new MarkRules(observation)
                 .toConfirm(ClusterId.parseHex(tag.cluster()))

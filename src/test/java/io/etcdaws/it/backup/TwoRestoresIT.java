@@ -23,7 +23,8 @@ class TwoRestoresIT extends RestoringTest {
         LiveGroup live = withoutRecording(groupOf(1));
         LabNode node = live.running().getFirst();
         String[] goBack = goBack(live, "--yes");
-        Map<String, String> tags = live.group().tagsWithoutMarks();
+        Map<String, String> tags = Awaitility.await("the location of the backup")
+                .until(live.group()::tagsWithoutMarks, it -> it.containsKey("etcd-aws:backup"));
         Running first = startPlanning(node, "--yes");
         String named = "another restore is running on this node: snapshot restore - (process "
                 + first.process().pid() + ", since ";

@@ -14,6 +14,7 @@ import io.etcdaws.model.Observation;
 import io.etcdaws.model.RecordChange;
 import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.aws.InstanceId;
+import io.etcdaws.model.tag.ReplaceableRevisionLimit;
 import io.etcdaws.platform.config.Defaults;
 import java.util.HashMap;
 import java.util.List;
@@ -113,7 +114,7 @@ class RestoreFencingRulesTest {
         String[] instances = ids.stream()
                 .map(id -> id + " 10.0.1." + (ids.indexOf(id) + 1) + " InService running")
                 .toArray(String[]::new);
-        String limit = "f".repeat(16) + "@1798855457569004@log:12:123456789";
+        String limit = "f".repeat(16) + "@1798855457569004";
         Map<String, String> tags = new HashMap<>(Map.of(
                 "etcd-aws:cluster-id",
                 "restoring " + "e".repeat(16) + " on " + ids.getFirst() + " replaces " + "f".repeat(16) + " " + limit));
@@ -139,6 +140,11 @@ class RestoreFencingRulesTest {
                         .toList());
         assertEquals(
                 Optional.of(limit), record.cluster().flatMap(ClusterTag::limit).map(String::valueOf));
+        ClusterTag objected = record.cluster().orElseThrow().withNewerDataOn(new InstanceId(ids.getLast()));
+        assertEquals(
+                Optional.of(new InstanceId(ids.getLast())),
+                objected.limit().flatMap(ReplaceableRevisionLimit::exceededOn));
+        assertTrue(objected.toString().length() <= 256, objected::toString);
         GroupRecord next = record.with(Optional.of(ClusterTag.parse("restoring c3 on " + ids.getFirst())));
         assertFalse(next.hasConfirmedRestore(new InstanceId(ids.getLast())));
     }
@@ -159,7 +165,8 @@ class RestoreFencingRulesTest {
                     .toArray(String[]::new);
             ScalingGroup group = scene(instances).observation().group();
             for (String instance : instances) {
-                tag = tag.withFenced(new InstanceId(instance.substring(0, 19)), group);
+                tag = tag.withFenced(new InstanceId(instance.substring(0, 19)), group)
+                        .orElseThrow();
             }
         }
         assertTrue(tag.toString().length() <= 256, tag.toString());
