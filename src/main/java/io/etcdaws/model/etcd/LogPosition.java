@@ -11,7 +11,7 @@ public record LogPosition(long term, long index) {
 
     /** Returns whether this log has each acknowledged entry of another log of its cluster. Raft elects its leaders by the same test. */
     public boolean covers(LogPosition other) {
-        return other.index > 0
-                && (term == other.term || term == 0 || other.term == 0 ? index >= other.index : term > other.term);
+        boolean termsDiffer = term != other.term && term != 0 && other.term != 0;
+        return other.index > 0 && (termsDiffer ? term > other.term : index >= other.index);
     }
 }
