@@ -70,11 +70,15 @@ public final class SameDataCheck {
                 && !UnfinishedChangeChecks.changes(input.seen(), input.policy()).isEmpty();
     }
 
-    /** Periodic mode knows more about a difference than one comparison, but {@code doctor} must show the present. All nodes know the same about a dispute. */
+    /**
+     * Periodic mode knows more about a difference than one comparison, but {@code doctor} must show the present. All nodes know the same about
+     * a dispute in the group's record, so the newest comparison counts, also if it decides that dispute.
+     */
     static boolean overrules(Finding condition, HealthCheckInput input) {
         return condition.kind() == Kind.DATA_DIFFERS
                 && input.comparison()
                         .filter(it -> input.doctor().isPresent()
+                                || it.witnesses().last().isDisputed()
                                 || it.agreement().isDisputed()
                                 || (it.isUnanimous() && it.unread().isEmpty()))
                         .isPresent();
