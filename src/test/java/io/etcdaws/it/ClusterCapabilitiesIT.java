@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.LongSummaryStatistics;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
@@ -156,18 +157,23 @@ class ClusterCapabilitiesIT extends SharedGroupTest {
     private static void awaitTimeWithoutAMatch(LabNode leaving) {
         Pattern series = Pattern.compile("(?m)^etcd_aws_since_converged_seconds (.+)$");
         Awaitility.await("rounds that do not count as converged")
-                .until(() -> series.matcher(EtcdGateway.management(leaving, "/metrics")
-                                .orElseThrow()
-                                .body())
+                .until(() -> series.matcher(awaitMetrics(leaving))
                         .results()
                         .anyMatch(it -> Double.parseDouble(it.group(1)) > 5));
     }
 
     private static void awaitReadyForTheAlarm(LabNode leaving) {
-        Awaitility.await("the metric Ready of a node that only leaves").until(() -> {
-            String page =
-                    EtcdGateway.management(leaving, "/metrics").orElseThrow().body();
-            return AlarmMetrics.of(false, page, "", Instant.EPOCH).getOrDefault("Ready", 0L) == 1;
-        });
+        Awaitility.await("the metric Ready of a node that only leaves")
+                .until(() -> AlarmMetrics.of(false, awaitMetrics(leaving), "", Instant.EPOCH)
+                                .getOrDefault("Ready", 0L)
+                        == 1);
+    }
+
+    /** On a busy machine, a request can time out. */
+    private static String awaitMetrics(LabNode node) {
+        return Awaitility.await("the metrics")
+                .until(() -> EtcdGateway.management(node, "/metrics"), Optional::isPresent)
+                .orElseThrow()
+                .body();
     }
 }
