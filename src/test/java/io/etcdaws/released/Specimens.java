@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Function;
@@ -48,6 +49,7 @@ public final class Specimens {
             entry(Integer.class, List.of(1)),
             entry(long.class, List.of(1L)),
             entry(Long.class, List.of(1L)),
+            entry(OptionalInt.class, List.of(OptionalInt.of(1))),
             entry(OptionalLong.class, List.of(OptionalLong.of(1))),
             entry(OptionalDouble.class, List.of(OptionalDouble.of(1))),
             entry(ShellCommand.class, List.of(EtcdAwsCommand.STATUS)),

@@ -63,7 +63,8 @@ class LateWritesTest extends RestoreFixture {
         fake.killedAfterSettingAside = true;
         assertThrows(FakePorts.Killed.class, () -> restore(source, false));
         assertEquals(
-                Optional.of(new ReplaceableRevisionLimit(ClusterId.parseHex(OLD), 7)),
+                Optional.of(new ReplaceableRevisionLimit(ClusterId.parseHex(OLD), 7)
+                        .withLog(Optional.of(ReplaceableRevisionLimit.ANY_LOG).filter(_ -> ofFile))),
                 ClusterTag.parse(fake.tag).limit());
         otherNodeReportsNewerData();
 

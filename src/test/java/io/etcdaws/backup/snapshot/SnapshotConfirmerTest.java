@@ -24,6 +24,7 @@ import io.etcdaws.platform.etcd.MemberSnapshot;
 import io.etcdaws.platform.etcd.MemberStatus;
 import io.etcdaws.platform.etcd.client.ChangeSource;
 import io.etcdaws.platform.etcd.client.MaintenanceClient;
+import io.etcdaws.platform.etcd.client.MemberMetrics;
 import io.etcdaws.platform.os.Threads;
 import io.etcdaws.startup.wiring.JobBench;
 import java.io.IOException;
@@ -221,6 +222,8 @@ class SnapshotConfirmerTest {
                     return switch (call.getName()) {
                         case "probe" -> CompletableFuture.completedFuture(state);
                         case "preload" -> CompletableFuture.allOf();
+                        case "metrics" ->
+                            CompletableFuture.completedFuture(new MemberMetrics(Map.of(), Optional.empty()));
                         case "hash" -> hash(((PeerState.Serving) state).self(), (Long) arguments[1]);
                         case "status" -> CompletableFuture.completedFuture(status(((PeerState.Serving) state).self()));
                         case "snapshot" -> CompletableFuture.completedFuture(stream());

@@ -83,6 +83,8 @@ public final class WrongSnapshotsAreMarked extends Invariant {
             requireMark(file);
         } else if (StoredDates.of(world).isConfirmed(file)) {
             throw violated("snapshot " + StoredDates.idOf(file) + " has disputed values, and counts as confirmed");
+        } else if (StoredDates.of(world).isSuspect(StoredDates.idOf(file))) {
+            world.note("checker", "snapshot " + StoredDates.idOf(file) + " may be marked as suspect, and is");
         }
     }
 

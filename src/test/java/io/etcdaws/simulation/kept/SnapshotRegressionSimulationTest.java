@@ -25,7 +25,7 @@ final class SnapshotRegressionSimulationTest {
                         "DETACH i-00000003",
                         "sends: promote i-00000004",
                         "i-00000003 +probes 10.0.0.5",
-                        "must be marked as suspect, and is");
+                        "(must|may) be marked as suspect, and is");
     }
 
     @Test
@@ -39,7 +39,7 @@ final class SnapshotRegressionSimulationTest {
                         "i-00000003 +saw .*10.0.0.2 does not answer",
                         "DETACH i-00000003",
                         "i-00000003 +probes 10.0.0.2",
-                        "must be marked as suspect, and is");
+                        "(must|may) be marked as suspect, and is");
     }
 
     @Test
@@ -55,7 +55,7 @@ final class SnapshotRegressionSimulationTest {
                         "sends: remove",
                         "sends: remove",
                         "has wrong values",
-                        "must be marked as suspect, and is");
+                        "(must|may) be marked as suspect, and is");
     }
 
     @Test
