@@ -20,6 +20,7 @@ import io.etcdaws.model.PeerState;
 import io.etcdaws.model.RecordChange;
 import io.etcdaws.model.check.Finding;
 import io.etcdaws.model.etcd.MemberId;
+import io.etcdaws.model.read.ReadResult;
 import io.etcdaws.model.tag.LastAgreement;
 import io.etcdaws.model.time.MonotonicTime;
 import io.etcdaws.platform.CommandFailedException;
@@ -187,8 +188,9 @@ public record CompareDataJob(
     }
 
     private UnaryOperator<State> compare(State known, Observation observed, ClusterView view) {
-        Optional<LastAgreement> stored = store.read().ifKnown();
-        Stream<LastAgreement> copies = Stream.concat(stored.stream(), known.record().map(RecordCopy::known).stream());
+        ReadResult<LastAgreement> stored = store.read();
+        Stream<LastAgreement> copies =
+                Stream.concat(stored.ifKnown().stream(), known.record().map(RecordCopy::known).stream());
         Observation seen = LastAgreementRules.latest(view.id(), copies, observed)
                 .map(observed::with)
                 .orElse(observed);
@@ -211,7 +213,7 @@ public record CompareDataJob(
                 "cannot note the result of the comparison in etcd's data directory, so a restore will not know it",
                 () -> verdicts.keepVerdict(after.agreement()));
         LastAgreement agreement = comparison.agreement();
-        if (!stored.equals(Optional.of(agreement))) {
+        if (LastAgreementRules.replacesNote(agreement, stored, observed)) {
             NoteFile.orWarn(
                     "cannot note the result of the comparison beside the peers file", () -> store.write(agreement));
         }

@@ -18,6 +18,7 @@ import io.etcdaws.platform.etcd.EtcdCallFutures;
 import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.etcd.KeysHash;
 import io.etcdaws.platform.etcd.client.MaintenanceClient;
+import io.etcdaws.platform.etcd.client.MemberMetrics;
 import io.etcdaws.platform.os.Retry;
 import io.etcdaws.platform.os.Threads;
 import java.time.Duration;
@@ -234,7 +235,8 @@ public record MemberHashComparer(MaintenanceClient client, Function<HostAddress,
         /** Asks after the hash, so that the answer has each database that the hash may come from. */
         private Witnesses withReceived(Member member, Witnesses known) {
             return EtcdException.await(EtcdCallFutures.optional(client.metrics(endpoint(member))))
-                    .map(it -> known.told(member, it.databasesReceived()))
+                    .flatMap(MemberMetrics::databasesReceived)
+                    .map(it -> known.told(member, it))
                     .orElse(known);
         }
 

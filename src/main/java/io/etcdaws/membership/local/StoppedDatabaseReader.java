@@ -46,6 +46,7 @@ record StoppedDatabaseReader(EtcdData data) {
         }
     }
 
+    /** What lies beyond damage counts like a lost disk. No restore could use it, so an objection would only block the restore of sound data. */
     private static StoppedRevision readRevision(Path database, Path log) throws IOException {
         try (DatabaseFile file = new DatabaseFile(database)) {
             WalTail tail = WalTail.of(database, log);

@@ -223,7 +223,8 @@ class SnapshotConfirmerTest {
                         case "probe" -> CompletableFuture.completedFuture(state);
                         case "preload" -> CompletableFuture.allOf();
                         case "metrics" ->
-                            CompletableFuture.completedFuture(new MemberMetrics(Map.of(), Optional.empty()));
+                            CompletableFuture.completedFuture(new MemberMetrics(
+                                    Map.of("etcd_snap_db_save_total_duration_seconds_count", 0.0), Optional.empty()));
                         case "hash" -> hash(((PeerState.Serving) state).self(), (Long) arguments[1]);
                         case "status" -> CompletableFuture.completedFuture(status(((PeerState.Serving) state).self()));
                         case "snapshot" -> CompletableFuture.completedFuture(stream());

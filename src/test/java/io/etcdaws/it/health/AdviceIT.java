@@ -1,5 +1,6 @@
 package io.etcdaws.it.health;
 
+import static io.etcdaws.it.RecordingTest.assertSays;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -9,8 +10,10 @@ import io.etcdaws.it.LabGroup;
 import io.etcdaws.it.LabNode;
 import io.etcdaws.it.Processes;
 import io.etcdaws.it.RecordingTest;
+import io.etcdaws.it.RestoringTest;
 import io.etcdaws.it.S3Server;
 import io.etcdaws.it.Spoiling;
+import io.etcdaws.platform.ExitCode;
 import io.etcdaws.sandbox.machine.NodeServices;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -93,7 +96,12 @@ class AdviceIT extends RecordingTest {
                 "No etcd listens there (exit code 9). To fix: see why, and what to do:\n      etcd-aws status\n",
                 node.run("snapshot", "save"));
         assertLacks(awaitStatus(node, "run on this node:\n  " + RESTORE), "start etcd", "other nodes");
-        restoreOn(node);
+        node.machine().boot();
+        node.machine().supervise();
+        // At a terminal, the plan asks about the damaged log. A script needs the command that the refusal gives.
+        Processes.Result unattended = node.run("snapshot", "restore", "latest", "--yes");
+        assertEnds(ExitCode.REFUSED.code(), "is cut off or damaged", unattended);
+        node.run(RestoringTest.adviceIn(unattended, "--yes")).succeeded();
         assertSays(etcdctl(node, "get key4"), "kept");
     }
 

@@ -3,6 +3,7 @@ package io.etcdaws.membership.rules.comparison;
 import io.etcdaws.model.GroupRecord;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.read.ReadResult;
 import io.etcdaws.model.tag.LastAgreement;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -24,6 +25,16 @@ public final class LastAgreementRules {
         return latest(known.cluster(), Stream.of(known), seen)
                 .filter(it -> !record.agreement().equals(Optional.of(it)))
                 .filter(it -> seen.tag().stream().allMatch(tag -> tag.names(it.cluster()) || !tag.hasId()));
+    }
+
+    /** Returns whether a node writes its copy. A copy that cannot be read may be the only record of a dispute, so it stays while the tag has no record. */
+    public static boolean replacesNote(LastAgreement known, ReadResult<LastAgreement> note, Observation seen) {
+        return switch (note) {
+            case ReadResult.Known(LastAgreement noted) -> !noted.equals(known);
+            case ReadResult.Absent() -> true;
+            case ReadResult.Unreadable(String _) ->
+                seen.group().record().agreementOf(known.cluster()).isPresent();
+        };
     }
 
     /** The record must not take the room that a pause or a restore needs. */

@@ -27,6 +27,7 @@ public record MemberMetrics(Map<String, Double> values, Optional<Instant> at) {
 
     private static final String STARTED = "process_start_time_seconds";
     private static final Duration LONGEST_BETWEEN_COMPACTIONS = Duration.ofHours(25);
+    private static final String DATABASES_RECEIVED = "etcd_snap_db_save_total_duration_seconds_count";
     private static final String QUOTA = "etcd_server_quota_backend_bytes";
     private static final String WRITES = "etcd_disk_wal_fsync_duration_seconds_bucket{le=\"";
 
@@ -143,14 +144,17 @@ public record MemberMetrics(Map<String, Double> values, Optional<Instant> at) {
     }
 
     private int snapshotsReceived() {
-        return values.getOrDefault("etcd_snap_db_save_total_duration_seconds_count", 0.0)
-                .intValue();
+        return values.getOrDefault(DATABASES_RECEIVED, 0.0).intValue();
     }
 
-    /** Returns a short word that changes with each database that the member receives from a leader. It is empty if this etcd has received none since its start. */
-    public String databasesReceived() {
+    /**
+     * Returns a short word that changes with each database that the member receives from a leader. The word is "" if this etcd has received none since
+     * its start. The result is empty if the metrics do not say.
+     */
+    public Optional<String> databasesReceived() {
         long start = startedAt().map(Instant::getEpochSecond).orElse(0L);
-        return snapshotsReceived() == 0 ? "" : Long.toHexString((start * 31 + snapshotsReceived()) & 0xffffff);
+        return Optional.ofNullable(values.get(DATABASES_RECEIVED))
+                .map(count -> count == 0 ? "" : Long.toHexString((start * 31 + count.longValue()) & 0xffffff));
     }
 
     private Map<MemberId, Integer> disconnects() {

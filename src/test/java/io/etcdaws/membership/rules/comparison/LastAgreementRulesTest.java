@@ -1,6 +1,7 @@
 package io.etcdaws.membership.rules.comparison;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.health.rules.Diagnoses;
@@ -11,6 +12,7 @@ import io.etcdaws.model.Observation;
 import io.etcdaws.model.check.HealthCheckName;
 import io.etcdaws.model.etcd.EtcdVersion;
 import io.etcdaws.model.etcd.Member;
+import io.etcdaws.model.read.ReadResult;
 import io.etcdaws.model.tag.LastAgreement;
 import io.etcdaws.platform.config.Defaults;
 import java.util.List;
@@ -101,5 +103,15 @@ class LastAgreementRulesTest {
         String text = Diagnosis.of(Diagnoses.input(scene)).toString();
 
         assertTrue(text.contains("follow the fix for the check 'same data'"), text);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'', false", "c0 0.1 1, false", "c1 0.1 1, true"})
+    void aCopyThatCannotBeReadStaysWhileTheTagHasNoRecord(String record, boolean isReplaced) {
+        Observation seen = scene(record).observation();
+        assertEquals(
+                isReplaced, LastAgreementRules.replacesNote(KNOWN, new ReadResult.Unreadable<>("I/O error"), seen));
+        assertTrue(LastAgreementRules.replacesNote(KNOWN, new ReadResult.Absent<>(), seen));
+        assertFalse(LastAgreementRules.replacesNote(KNOWN, new ReadResult.Known<>(KNOWN), seen));
     }
 }
