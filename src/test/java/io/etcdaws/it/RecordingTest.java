@@ -31,6 +31,8 @@ import org.junit.jupiter.api.AfterEach;
 public abstract class RecordingTest extends WholeProgramTest {
     public static final String RECORDING = "recording the changes after revision";
 
+    public static final String SAVED_USERS = "saved etcd's users and roles";
+
     public final List<Processes.Running> programs = new ArrayList<>();
 
     @AfterEach

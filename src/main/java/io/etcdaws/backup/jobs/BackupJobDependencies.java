@@ -8,6 +8,7 @@ import io.etcdaws.backup.snapshot.SnapshotConfirmer;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.membership.compare.MemberHashComparer;
 import io.etcdaws.model.Observation;
+import io.etcdaws.platform.datadir.RunningDatabase;
 import io.etcdaws.platform.jobs.JobDependencies;
 import java.util.Optional;
 
@@ -26,6 +27,8 @@ public interface BackupJobDependencies extends JobDependencies {
     RestoreDrill drill();
 
     Reports reports();
+
+    RunningDatabase database();
 
     default HistoryKeeper historyKeeper(SnapshotRepository snapshots, Observation seen) {
         return new HistoryKeeper(

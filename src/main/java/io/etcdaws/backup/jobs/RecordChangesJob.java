@@ -199,7 +199,8 @@ public final class RecordChangesJob implements BackupJob<RecordChangesJob.State>
             recorder = Optional.of(new ChangeRecorder(
                     dependencies.store().snapshots(seen),
                     cluster,
-                    new ChangeRecorder.Parts(changesInterval().orElseThrow(), dependencies.clock(), limits)));
+                    new ChangeRecorder.Parts(
+                            changesInterval().orElseThrow(), dependencies.clock(), limits, dependencies.database())));
         }
         return recorder.orElseThrow();
     }

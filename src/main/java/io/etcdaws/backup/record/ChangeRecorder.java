@@ -13,6 +13,7 @@ import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.time.MonotonicTime;
+import io.etcdaws.platform.datadir.RunningDatabase;
 import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.etcd.client.ChangeSource;
 import io.etcdaws.platform.os.MonotonicClock;
@@ -40,7 +41,8 @@ public final class ChangeRecorder {
     private static final Duration BETWEEN_LOSS_CHECKS = Duration.ofSeconds(30);
 
     /** {@code interval} is the time between two saves of the changes. */
-    public record Parts(Duration interval, MonotonicClock clock, UploadSpillBuffer.Limits limits) {}
+    public record Parts(
+            Duration interval, MonotonicClock clock, UploadSpillBuffer.Limits limits, RunningDatabase database) {}
 
     /** Holds a finished batch until the store has taken it. */
     private record Sealed(ChangeFileName file, ChangeBatch batch) {}
@@ -53,6 +55,7 @@ public final class ChangeRecorder {
     private final ChangeTimestamper times;
     private final KeyHashSampler keyHashSampler;
     private final ExtraSnapshotRequester requests;
+    private final UsersRecorder users;
     private final SavedChangesPosition saved;
     private final RevisionsSavedByProcess own;
 
@@ -89,6 +92,7 @@ public final class ChangeRecorder {
         this.times = new ChangeTimestamper(snapshots, revisionFirstSeenTimes, parts.clock());
         this.keyHashSampler = new KeyHashSampler(parts.clock());
         this.requests = new ExtraSnapshotRequester(parts.clock());
+        this.users = new UsersRecorder(snapshots, cluster, parts, requests);
         this.saved = new SavedChangesPosition(snapshots, history, requests);
         this.own = new RevisionsSavedByProcess(snapshots.changesOf(history));
     }
@@ -155,7 +159,9 @@ public final class ChangeRecorder {
         MonotonicTime now = parts.clock().now();
         if (turn.differs()) {
             withdraw(turn);
-        } else if (recording.isPresent() && !now.isBefore(nextSave)) {
+        } else if (recording.isEmpty() || now.isBefore(nextSave)) {
+            users.save();
+        } else {
             nextSave = now.plus(parts.interval());
             // If every save fails, no step gets as far as asking the member. Without this line, the backup would not
             // seem to be behind.
@@ -220,7 +226,7 @@ public final class ChangeRecorder {
 
         // These checks come last, so that the changes are recorded even if a check fails.
         if (recording.isPresent() && !parts.clock().now().isBefore(nextUserCheck)) {
-            requests.sawUsers(member.usersVersion(requests.usersSeen()));
+            users.askUnlessSeen(ofMember, member);
             nextUserCheck = parts.clock().now().plus(Collections.min(List.of(BETWEEN_USER_CHECKS, parts.interval())));
         }
         if (recording.isPresent() && !parts.clock().now().isBefore(nextLossCheck)) {
@@ -252,6 +258,7 @@ public final class ChangeRecorder {
 
     private void writeSealed() throws IOException {
         if (sealed.isPresent()) {
+            users.saveBefore(sealed.get().file().last());
             saved.write(sealed.get().file(), sealed.get().batch());
             own.add(sealed.get().file());
             sealed.get().batch().close();
@@ -356,6 +363,9 @@ public final class ChangeRecorder {
                 save(recording.get(), member, turn);
                 awaitWatch(recording.get(), member);
                 save(recording.get(), member, turn);
+            }
+            if (!turn.differs()) {
+                users.save();
             }
         } finally {
             close();

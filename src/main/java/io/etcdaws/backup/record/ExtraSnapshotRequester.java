@@ -51,7 +51,7 @@ public final class ExtraSnapshotRequester {
         usersSeen = OptionalLong.of(version);
     }
 
-    /** Asks for a snapshot if the users or roles have changed, because a watch does not show them. A snapshot that states no version proves no users. */
+    /** Asks for a snapshot if the users or roles have changed, and {@link UsersRecorder} cannot save them. A snapshot that states no version proves no users. */
     void sawUsers(long version) {
         if (usersSeen.isEmpty() && DatabaseStatus.neverHadUsers(version)) {
             usersWereSaved(version);
@@ -60,7 +60,7 @@ public final class ExtraSnapshotRequester {
             usersSeen = OptionalLong.of(version);
             add(
                     known
-                            ? "etcd's users or roles have changed"
+                            ? "etcd's users or roles have changed, and etcd-aws cannot read them from etcd's data directory"
                             : "the last snapshot may lack changes of etcd's users or roles");
         }
     }

@@ -125,8 +125,10 @@ final class NewestStateLoader {
             RestoreInventory inventory = places.choice().inventory();
             RestoreSourceLoader loader = places.forEnd(end, workspace);
             DataDirectoryPreparer fetcher = preparer.in(workspace);
+            OptionalLong ownUsers = OptionalLong.of(SavedUsersLoader.versionIn(data.file()));
             for (Optional<RestoreCandidate> next = loader.newestState();
-                    next.filter(it -> rules.mayBeLater(it, inventory)).isPresent();
+                    next.filter(it -> rules.mayBeLater(it, inventory) || mayLeadToLaterUsers(it, loader, ownUsers))
+                            .isPresent();
                     next = loader.newestState()) {
                 RestoreCandidate state = next.orElseThrow();
                 try {
@@ -155,6 +157,13 @@ final class NewestStateLoader {
         }
     }
 
+    /** The backup can have later users than the data, although no key has changed since. */
+    private boolean mayLeadToLaterUsers(RestoreCandidate state, RestoreSourceLoader loader, OptionalLong own) {
+        return !request.oldUsers()
+                && state.isOfSameCluster(data.data())
+                && !loader.withSavedUsers(state, own).equals(own);
+    }
+
     private LeasesAndUsers transferFrom(
             RestoreCandidate state, RestoreSourceLoader loader, DataDirectoryPreparer fetcher, boolean isRepeated)
             throws IOException, CommandFailedException {
@@ -162,6 +171,9 @@ final class NewestStateLoader {
         Database fetched = fetcher.database(source, PointInTime.LATEST);
         if (fetched.proof() == ReplayHashCheck.OTHER_KEYS) {
             throw new RestoreDrill.WrongData("after the replay, the keys differ from the recorded hash");
+        }
+        if (!request.oldUsers()) {
+            loader.applySavedUsers(fetched, fetcher.workspace()).ifPresent(losses::add);
         }
         LeasesAndUsers kept = transfer.apply(
                 data, new State(fetched.data(), fetched.file(), source.changes().isPresent()), isRepeated);
@@ -199,11 +211,13 @@ final class NewestStateLoader {
         RestoreSource source = group.sourceOf(state);
         OptionalLong version =
                 source.description().map(Snapshot::usersVersion).orElseGet(() -> group.usersVersion(state));
-        if (version.stream().anyMatch(DatabaseStatus::neverHadUsers)) {
-            return kept;
-        }
         try (RestoreWorkspace workspace = preparer.workspace().beside("replaced")) {
+            RestoreSourceLoader end = group.forEnd(PointInTime.LATEST, workspace);
+            if (end.withSavedUsers(state, version).stream().anyMatch(DatabaseStatus::neverHadUsers)) {
+                return kept;
+            }
             Database fetched = preparer.in(workspace).database(source, PointInTime.LATEST);
+            end.applySavedUsers(fetched, workspace).ifPresent(losses::add);
             return transfer.applyUsers(data.file(), fetched.file())
                     .map(users -> kept.withReplacedUsers(fetched.data(), users))
                     .orElse(kept);

@@ -7,22 +7,18 @@ import io.etcdaws.backup.restore.rules.RestoreRequest;
 import io.etcdaws.backup.restore.rules.UserDifference;
 import io.etcdaws.backup.rules.undo.EtcdKey;
 import io.etcdaws.backup.undo.UndoScratchSpace;
+import io.etcdaws.platform.datadir.AuthBuckets;
 import io.etcdaws.platform.datadir.DatabaseEditor;
 import io.etcdaws.platform.datadir.DatabaseFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
 /** Gives the database of a restore the leases and the users that its request asks for. It leaves a file alone that has them already. */
 record NewestStateTransfer(RestoreRequest request, RestoreWorkspace workspace) {
-    private static final String USERS = "authUsers";
-    private static final String ROLES = "authRoles";
-    private static final String AUTHENTICATION = "auth";
-
     /**
      * Holds a database, and says which state it has.
      *
@@ -85,9 +81,20 @@ record NewestStateTransfer(RestoreRequest request, RestoreWorkspace workspace) {
         }
     }
 
+    /** Gives data the users of a file in the backup. */
+    void applySaved(Path data, AuthBuckets saved) throws IOException {
+        try (DatabaseFile target = new DatabaseFile(data)) {
+            edit(target, 0, editor -> {
+                for (String bucket : AuthBuckets.NAMES) {
+                    editor.replaceIfDifferent(target, bucket, saved.content(bucket));
+                }
+            });
+        }
+    }
+
     static boolean hasUsers(Path database) throws IOException {
         try (DatabaseFile file = new DatabaseFile(database)) {
-            return !entriesOf(file, USERS).isEmpty();
+            return !entriesOf(file, AuthBuckets.USERS).isEmpty();
         }
     }
 
@@ -104,22 +111,22 @@ record NewestStateTransfer(RestoreRequest request, RestoreWorkspace workspace) {
     }
 
     private static void copyUsers(DatabaseFile from, DatabaseFile data, DatabaseEditor editor) throws IOException {
-        for (String bucket : List.of(USERS, ROLES, AUTHENTICATION)) {
+        for (String bucket : AuthBuckets.NAMES) {
             editor.replaceIfDifferent(data, bucket, visitor -> from.visit(bucket, visitor));
         }
     }
 
     private static LeasesAndUsers.Users compareUsers(DatabaseFile data, DatabaseFile newest, LeasesAndUsers.Origin from)
             throws IOException {
-        Map<EtcdKey, ByteBuffer> users = entriesOf(data, USERS);
-        Map<EtcdKey, ByteBuffer> newestUsers = entriesOf(newest, USERS);
+        Map<EtcdKey, ByteBuffer> users = entriesOf(data, AuthBuckets.USERS);
+        Map<EtcdKey, ByteBuffer> newestUsers = entriesOf(newest, AuthBuckets.USERS);
         return new LeasesAndUsers.Users(
                 from,
                 !users.isEmpty() || !newestUsers.isEmpty(),
                 (from == LeasesAndUsers.Origin.DATA ? data : newest).requiresLogin(),
                 data.requiresLogin(),
                 UserDifference.between(users, newestUsers),
-                UserDifference.between(entriesOf(data, ROLES), entriesOf(newest, ROLES)));
+                UserDifference.between(entriesOf(data, AuthBuckets.ROLES), entriesOf(newest, AuthBuckets.ROLES)));
     }
 
     private static Map<EtcdKey, ByteBuffer> entriesOf(DatabaseFile file, String bucket) throws IOException {

@@ -21,6 +21,7 @@ import io.etcdaws.backup.restore.rules.RestoreRefusal;
 import io.etcdaws.backup.restore.rules.RestoreRequest;
 import io.etcdaws.backup.restore.rules.RestoreSelection;
 import io.etcdaws.backup.rules.TimeProof;
+import io.etcdaws.backup.rules.UsersFileName;
 import io.etcdaws.backup.snapshot.Snapshot;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
@@ -144,7 +145,34 @@ final class RestoreSourceLoader {
 
     /** Returns the loss of the users that are known to be later than those of this data. */
     List<DataLoss> laterUsersThan(RestoreCandidate data) throws IOException {
-        return AuthChangeRanking.of(data, choice(), this::usersVersion).warnings();
+        return rankByUsers(data, choice()).warnings();
+    }
+
+    private AuthChangeRanking rankByUsers(RestoreCandidate data, RestoreSelection now) {
+        return AuthChangeRanking.of(
+                data, now, it -> it.equals(data) ? withSavedUsers(it, usersVersion(it)) : usersVersion(it));
+    }
+
+    private Optional<SavedUsersLoader> savedUsers() {
+        return backup().map(it -> new SavedUsersLoader(it.backup().files(), intent, inventory));
+    }
+
+    /** Returns the version of the users that data with this version gets from the backup, or empty if that is not known. */
+    OptionalLong withSavedUsers(RestoreCandidate data, OptionalLong own) {
+        try {
+            List<UsersFileName> later = own.isEmpty() || savedUsers().isEmpty()
+                    ? List.of()
+                    : savedUsers().get().laterThan(own.getAsLong(), data);
+            return later.isEmpty() ? own : OptionalLong.of(later.getFirst().version());
+        } catch (IOException _) {
+            return OptionalLong.empty();
+        }
+    }
+
+    /** Gives fetched data the users that the backup has saved since, and returns the loss if it cannot. */
+    Optional<DataLoss> applySavedUsers(DataDirectoryPreparer.Database database, RestoreWorkspace room)
+            throws IOException {
+        return savedUsers().isEmpty() ? Optional.empty() : savedUsers().get().applyTo(database, room);
     }
 
     /** Refuses the command unless it accepts these losses of the chosen data. */
@@ -304,8 +332,7 @@ final class RestoreSourceLoader {
             if (refusal.isPresent()) {
                 throw new RestoreRefusedException(exitCodeOf(refusal.get(), now), refusal.get());
             }
-            AuthChangeRanking ranked =
-                    AuthChangeRanking.of(now.chosen().orElseThrow().data(), now, this::usersVersion);
+            AuthChangeRanking ranked = rankByUsers(now.chosen().orElseThrow().data(), now);
             requireConsent(ranked.warnings(), ranked.data(), now);
             chosen = ranked;
         }
@@ -359,6 +386,10 @@ final class RestoreSourceLoader {
                     add(List.of(distrust(source.candidate())));
                     chosen();
                 }
+                List<DataLoss> ofUsers =
+                        applySavedUsers(database, preparer.workspace()).stream().toList();
+                requireConsent(ofUsers, chosen().data(), choice());
+                ofUsers.forEach(database.findings()::add);
                 return use.of(source, database);
             } catch (IOException e) {
                 boolean ofSnapshot =

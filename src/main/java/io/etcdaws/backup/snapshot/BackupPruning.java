@@ -7,12 +7,14 @@ import io.etcdaws.backup.rules.SnapshotPosition;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.etcd.DatabaseStatus;
 import io.etcdaws.model.etcd.SnapshotId;
 import io.etcdaws.platform.files.FileErrors;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -40,6 +42,10 @@ public final class BackupPruning {
     private final SnapshotRepository snapshots;
     private final SnapshotCatalog catalog;
     private final Map<ClusterId, ChangeRetention> recorded = new LinkedHashMap<>();
+
+    /** The version of the users in the snapshot with which each cluster's retention begins. No moment needs earlier users. */
+    private final Map<ClusterId, Long> firstUsers = new LinkedHashMap<>();
+
     private final List<SnapshotId> unneeded;
     private PrunedRevisions pruned;
 
@@ -75,9 +81,16 @@ public final class BackupPruning {
                 .map(Snapshot::point)
                 .toList();
         for (ClusterId cluster : catalog.clusters()) {
+            ChangeRetention kept = ChangeRetention.of(cluster, points, retention, now);
+            catalog.readable().stream()
+                    .filter(it -> kept.neededAfter() > 0 && kept.snapshots().contains(it.id()))
+                    .map(it -> it.usersVersion().orElse(0))
+                    .min(Comparator.naturalOrder())
+                    .filter(version -> !DatabaseStatus.neverHadUsers(version))
+                    .ifPresent(version -> firstUsers.put(cluster, version));
             ChangeFileDirectory files = snapshots.changesOf(cluster);
             if (files.firstAfter(pruned.of(cluster)).isPresent() || (pruned.of(cluster) > 0 && files.exist())) {
-                recorded.put(cluster, ChangeRetention.of(cluster, points, retention, now));
+                recorded.put(cluster, kept);
             }
         }
         List<SnapshotId> expired = new ArrayList<>(new SnapshotDeleter(snapshots).unneeded(catalog, now));
@@ -142,9 +155,21 @@ public final class BackupPruning {
                         e.getCause()));
             }
         }
+        try {
+            deleteOldUsers();
+        } catch (IOException e) {
+            failure = Optional.of(new IOException(
+                    "cannot delete the users that are no longer needed: " + FileErrors.describe(e), e.getCause()));
+        }
         new SnapshotDeleter(snapshots).delete(unneeded, deleted);
         if (failure.isPresent()) {
             throw failure.get();
+        }
+    }
+
+    private void deleteOldUsers() throws IOException {
+        for (Map.Entry<ClusterId, Long> first : firstUsers.entrySet()) {
+            snapshots.changesOf(first.getKey()).users().deleteBefore(first.getValue());
         }
     }
 

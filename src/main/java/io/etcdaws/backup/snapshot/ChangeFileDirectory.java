@@ -72,6 +72,10 @@ public final class ChangeFileDirectory {
         return cluster;
     }
 
+    public UsersDirectory users() {
+        return new UsersDirectory(store, directory + "users/");
+    }
+
     /** Visits the files that have a later revision, a page at a time. Other files in the directory are ignored. */
     public void visitAfter(long revision, Visitor visitor) throws IOException {
         visitAfter(revision, store.pageSize(), visitor);

@@ -45,6 +45,7 @@ import io.etcdaws.model.RecordChange;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.config.Settings;
+import io.etcdaws.platform.datadir.RunningDatabase;
 import io.etcdaws.platform.etcd.client.MaintenanceClient;
 import io.etcdaws.platform.jobs.JobRunner;
 import io.etcdaws.platform.jobs.OpenConditions;
@@ -95,6 +96,11 @@ public final class JobRegistry implements RoundListener {
         @Override
         public void codeFailedToLoad() {
             reports.codeFailedToLoad();
+        }
+
+        @Override
+        public RunningDatabase database() {
+            return local.database();
         }
 
         private String write(RecordChange change, Observation seen) throws CommandFailedException, IOException {
@@ -254,5 +260,6 @@ public final class JobRegistry implements RoundListener {
             LocalDatabaseDirectory disk,
             LastAgreementStore agreement,
             ComparisonVerdictStore verdicts,
-            HighestLogIndexStore entries) {}
+            HighestLogIndexStore entries,
+            RunningDatabase database) {}
 }

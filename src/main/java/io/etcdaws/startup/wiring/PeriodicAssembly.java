@@ -39,6 +39,7 @@ import io.etcdaws.platform.Version;
 import io.etcdaws.platform.aws.AwsCallException;
 import io.etcdaws.platform.config.CommandLineOverrides;
 import io.etcdaws.platform.config.Settings;
+import io.etcdaws.platform.datadir.RunningDatabase;
 import io.etcdaws.platform.etcd.client.HttpEtcdClient;
 import io.etcdaws.platform.etcd.credentials.Credentials;
 import io.etcdaws.platform.jobs.OpenConditions;
@@ -178,7 +179,8 @@ final class PeriodicAssembly implements JobRegistry.Reports {
                         settings.local().dataDirectory().data()::keepVerdict,
                         new HighestLogIndexFile(
                                 settings.local().peersFile().path(),
-                                settings.local().dataDirectory().data().files())),
+                                settings.local().dataDirectory().data().files()),
+                        RunningDatabase.in(settings.local().dataDirectory().data())),
                 clock,
                 conditions,
                 this);

@@ -13,6 +13,7 @@ import io.etcdaws.backup.rules.ChangeFileName;
 import io.etcdaws.backup.rules.ChangeFileTimeBounds;
 import io.etcdaws.backup.snapshot.SnapshotRepository;
 import io.etcdaws.backup.store.MemoryStore;
+import io.etcdaws.platform.datadir.RunningDatabase;
 import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.etcd.KeyChange;
 import io.etcdaws.platform.etcd.client.FakeChangeSource;
@@ -151,8 +152,8 @@ class WatchReaderTest {
         HandClock clock = new HandClock();
         ChangeTimestamper times = new ChangeTimestamper(
                 SnapshotRepository.of(new MemoryStore(), "etcd"), new RevisionFirstSeenTimes(clock), clock);
-        ChangeRecorder.Parts parts =
-                new ChangeRecorder.Parts(Duration.ofSeconds(5), clock, UploadSpillBuffer.Limits.USUAL);
+        ChangeRecorder.Parts parts = new ChangeRecorder.Parts(
+                Duration.ofSeconds(5), clock, UploadSpillBuffer.Limits.USUAL, RunningDatabase.HIDDEN);
         return WatchReader.start(etcd, Samples.CLUSTER, Samples.CLUSTER, 1, 1, new WatchOverlapCheck(), times, parts);
     }
 

@@ -1,5 +1,6 @@
 package io.etcdaws.it.backup;
 
+import static io.etcdaws.it.RecordingTest.assertSays;
 import static io.etcdaws.it.RestoringTest.awaitTag;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -49,25 +50,27 @@ import org.junit.jupiter.params.provider.EnumSource;
 class ContinuousBackupIT extends RecordingTest {
     @ParameterizedTest
     @EnumSource(Etcd.class)
-    void switchingAuthenticationOffAndOnCausesASnapshotEachTime(Etcd version) throws IOException {
+    void switchingAuthenticationOffAndOnIsSavedEachTime(Etcd version) throws IOException {
         LabGroup group = groupOf(1, version, "--bcrypt-cost=4").serving();
         LabNode node = backedUp(group.node(0));
         requireLogin(node);
         Processes.Running program = periodicMode(node.with("ETCD_AWS_SNAPSHOT_INTERVAL", "5m"));
         awaitSaid(program, RECORDING);
+        awaitSavedUsers(program, 1);
         etcdctl(node, "user add later:secret --user root:secret");
-        awaitSnapshotsOfUsers(program, 1);
+        awaitSavedUsers(program, 2);
 
         etcdctl(node, "auth disable --user root:secret");
-        awaitSnapshotsOfUsers(program, 2);
+        awaitSavedUsers(program, 3);
         etcdctl(node, "auth enable");
-        awaitSnapshotsOfUsers(program, 3);
+        awaitSavedUsers(program, 4);
+        assertEquals(1, store(group).list().size());
     }
 
-    private static void awaitSnapshotsOfUsers(Processes.Running program, int number) {
-        Awaitility.await(number + " snapshots for the users")
+    private static void awaitSavedUsers(Processes.Running program, int number) {
+        Awaitility.await(number + " files with the users")
                 .until(() -> Files.readAllLines(program.stderr()).stream()
-                                .filter(line -> line.contains("because etcd's users or roles have changed"))
+                                .filter(line -> line.contains(SAVED_USERS))
                                 .count()
                         >= number);
     }
@@ -92,7 +95,7 @@ class ContinuousBackupIT extends RecordingTest {
         awaitSaid(program, RECORDING);
         awaitTag(group);
         etcdctl(lost, "user add later:secret --user root:secret");
-        awaitSnapshotsOfUsers(program, 1);
+        awaitSavedUsers(program, 1);
 
         String lease = etcdctl(lost, "lease grant 3000 --user root:secret").split(" ", -1)[1];
         etcdctl(lost, "put /kept/leased yes --user root:secret --lease " + lease);

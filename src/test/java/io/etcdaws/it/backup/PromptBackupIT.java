@@ -68,7 +68,7 @@ class PromptBackupIT extends RecordingTest {
         etcdctl(node, "user delete deleted");
 
         Processes.Running program = recorded(group).program();
-        awaitSaid(program, "because etcd's users or roles have changed");
+        awaitSaid(program, SAVED_USERS);
         kill(program);
         LabNode next = backedUp(loseAll(group));
         restoreOn(next);

@@ -18,6 +18,7 @@ import io.etcdaws.it.WholeProgramTest;
 import io.etcdaws.membership.rules.Scene;
 import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.platform.config.Defaults;
+import io.etcdaws.platform.datadir.RunningDatabase;
 import io.etcdaws.platform.etcd.EtcdSettings;
 import io.etcdaws.platform.etcd.client.ChangeSource;
 import io.etcdaws.platform.etcd.client.HttpEtcdClient;
@@ -66,7 +67,8 @@ class ProvenMomentIT extends WholeProgramTest {
                 new ChangeRecorder.Parts(
                         Duration.ZERO,
                         new CounterClock(() -> Instant.now().plus(recorderAhead), System::nanoTime),
-                        UploadSpillBuffer.Limits.USUAL));
+                        UploadSpillBuffer.Limits.USUAL,
+                        RunningDatabase.HIDDEN));
         recorder.proceed(
                 member,
                 member.position().revision(),

@@ -1,5 +1,6 @@
 package io.etcdaws.it.leases;
 
+import static io.etcdaws.it.RecordingTest.assertSays;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -62,15 +63,12 @@ class KeptUsersIT extends RecordingTest {
         Processes.Running program = periodicMode(node);
         awaitSaid(program, RECORDING);
         RestoringTest.awaitTag(group);
-        etcdctl(node, "user delete former" + ROOT);
         etcdctl(node, "put secret good" + ROOT);
-        awaitSaid(program, "because etcd's users or roles have changed");
+        etcdctl(node, "put secret worse" + ROOT);
+        etcdctl(node, "user delete former" + ROOT);
         etcdctl(node, "put secret bad" + ROOT);
-        awaitSaved(files, 3);
+        awaitSaved(files, 4);
         kill(program);
-        // Like a later snapshot of a busy cluster, this one is of no use for the moment.
-        Snapshot later = store(group).catalog().readable().getFirst();
-        Files.delete(directory.resolve("store/" + group.name() + "/" + later.id() + ".db.gz"));
         node.machine().boot();
         String moment = "2@" + files.cluster();
 
@@ -118,9 +116,11 @@ class KeptUsersIT extends RecordingTest {
         addReaders(node);
         Recorded cluster = recorded(group);
         etcdctl(node, "user delete former");
-        awaitSaid(cluster.program(), "because etcd's users or roles have changed");
+        node.run("snapshot", "save").succeeded();
         awaitSaved(cluster.files(), cluster.etcd().write("secret", "good"));
         kill(cluster.program());
+        // As in the backup of an earlier release, only a snapshot has the change.
+        Processes.run("rm -r " + directory.resolve("store/@changes") + "/*/*/users");
         Snapshot later = store(group).catalog().readable().getFirst();
         Files.delete(directory.resolve("store/" + group.name() + "/" + later.id() + ".db.gz"));
         LabNode next = backedUp(loseAll(group));

@@ -23,6 +23,7 @@ import io.etcdaws.model.tag.LastAgreement;
 import io.etcdaws.platform.config.Defaults;
 import io.etcdaws.platform.config.ReconcileSettings;
 import io.etcdaws.platform.config.Settings;
+import io.etcdaws.platform.datadir.RunningDatabase;
 import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.jobs.OpenConditions;
 import io.etcdaws.platform.os.MonotonicClock;
@@ -130,7 +131,7 @@ public final class JobPorts
                 new LazySnapshotStore(_ -> world.store.portOf(program)),
                 this::drill,
                 () -> new RecoveryRun(world, program),
-                new JobRegistry.LocalStores(this, this, this::keepVerdict, this),
+                new JobRegistry.LocalStores(this, this, this::keepVerdict, this, RunningDatabase.HIDDEN),
                 clock,
                 conditions,
                 this);

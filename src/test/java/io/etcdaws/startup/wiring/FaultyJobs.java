@@ -10,6 +10,7 @@ import io.etcdaws.membership.compare.ComparisonVerdictStore;
 import io.etcdaws.membership.peersfile.HighestLogIndexStore;
 import io.etcdaws.membership.peersfile.LastAgreementStore;
 import io.etcdaws.platform.config.Settings;
+import io.etcdaws.platform.datadir.RunningDatabase;
 import io.etcdaws.platform.etcd.client.MaintenanceClient;
 import io.etcdaws.platform.jobs.Job;
 import io.etcdaws.platform.jobs.OpenConditions;
@@ -57,7 +58,8 @@ public final class FaultyJobs implements AutoCloseable {
                         faulty(LocalDatabaseDirectory.class),
                         faulty(LastAgreementStore.class),
                         faulty(ComparisonVerdictStore.class),
-                        faulty(HighestLogIndexStore.class)),
+                        faulty(HighestLogIndexStore.class),
+                        faulty(RunningDatabase.class)),
                 clock,
                 conditions,
                 (_, _, _) -> {});

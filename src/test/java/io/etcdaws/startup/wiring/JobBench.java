@@ -20,6 +20,7 @@ import io.etcdaws.model.OwnDataAgreement;
 import io.etcdaws.model.check.Finding;
 import io.etcdaws.platform.config.Defaults;
 import io.etcdaws.platform.config.Settings;
+import io.etcdaws.platform.datadir.RunningDatabase;
 import io.etcdaws.platform.etcd.client.MaintenanceClient;
 import io.etcdaws.platform.jobs.JobRunner;
 import io.etcdaws.platform.jobs.OpenConditions;
@@ -48,6 +49,7 @@ public final class JobBench implements JobRegistry.Reports {
     LocalDatabaseDirectory disk = answering(LocalDatabaseDirectory.class, Map.of());
     LastAgreementStore agreement = answering(LastAgreementStore.class, Map.of());
     public HighestLogIndexStore entries = answering(HighestLogIndexStore.class, Map.of());
+    public RunningDatabase database = RunningDatabase.HIDDEN;
     public RestoreDrill drill = (_, _, _) -> "it is good";
     public RestorePortsProvider restores = answering(RestorePortsProvider.class, Map.of());
     public Optional<BackupStatus> backups = Optional.empty();
@@ -79,7 +81,7 @@ public final class JobBench implements JobRegistry.Reports {
                 new LazySnapshotStore(_ -> store),
                 drill,
                 () -> restores,
-                new JobRegistry.LocalStores(disk, agreement, _ -> {}, entries),
+                new JobRegistry.LocalStores(disk, agreement, _ -> {}, entries, database),
                 clock,
                 conditions,
                 this);

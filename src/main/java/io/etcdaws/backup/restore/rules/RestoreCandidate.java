@@ -210,7 +210,7 @@ public record RestoreCandidate(
         return kind == Kind.CHANGES ? name.substring(0, name.length() - WITH_CHANGES.length()) : name;
     }
 
-    boolean isOfSameCluster(RestoreCandidate other) {
+    public boolean isOfSameCluster(RestoreCandidate other) {
         return version.cluster().filter(other.version()::isOf).isPresent();
     }
 
