@@ -46,9 +46,9 @@ Parameters:
   AlarmEmail:
     Type: String
     Default: ''
-    AllowedPattern: '([^@\s,]+@[^@\s,]+)?'
-    Description: An e-mail address that the alarm notifies. It gets nothing until you confirm the first message from AWS.
-    ConstraintDescription: must be one e-mail address, or empty.
+    AllowedPattern: '([^@\s,]+@[^@\s,]+)?|none'
+    Description: An e-mail address that the alarm notifies, or `none`. It gets nothing until you confirm the first message from AWS.
+    ConstraintDescription: must be one e-mail address, none, or empty.
   AlarmTopicArn:
     Type: String
     Default: ''
@@ -64,11 +64,20 @@ Parameters:
       and in the region of the copy.
     ConstraintDescription: must be the name of a bucket, or empty.
 
+Rules:
+  AlarmsNotifySomebody:
+    RuleCondition: !And [!Equals [!Ref SourceAccount, ''], !Equals [!Ref AlarmTopicArn, '']]
+    Assertions:
+      - Assert: !Not [!Equals [!Ref AlarmEmail, '']]
+        AssertDescription: >-
+          The alarm would notify nobody, so the copy could fail for days. Set AlarmEmail or AlarmTopicArn. To notify nobody, set
+          AlarmEmail to none.
+
 Conditions:
   HasBucket: !Equals [!Ref OnlyAlarmFor, '']
   HasKey: !And [!Condition HasBucket, !Equals [!Ref WithKmsKey, 'yes']]
   IsSourceAccount: !Or [!Equals [!Ref SourceAccount, ''], !Equals [!Ref SourceAccount, !Ref 'AWS::AccountId']]
-  HasAlarmEmail: !And [!Condition IsSourceAccount, !Not [!Equals [!Ref AlarmEmail, '']]]
+  HasAlarmEmail: !And [!Condition IsSourceAccount, !Not [!Equals [!Ref AlarmEmail, '']], !Not [!Equals [!Ref AlarmEmail, none]]]
   HasAlarmTopic: !Not [!Equals [!Ref AlarmTopicArn, '']]
 
 Resources:

@@ -129,7 +129,7 @@ Parameters:
     Default: delete
     AllowedValues: [delete, keep]
     Description: >-
-      If `delete`, a data volume is deleted with its instance; the other members have copies of the data. If `keep`, the
+      If `delete`, a data volume is deleted with its instance, once its node has released it. If `keep`, all
       volumes remain and cost money until you delete them, even after the stack is deleted.
   Snapshots:
     Type: String
@@ -274,9 +274,9 @@ Parameters:
   AlarmEmail:
     Type: String
     Default: ''
-    AllowedPattern: '([^@\s,]+@[^@\s,]+)?'
-    Description: An e-mail address that the alarms notify. It gets nothing until you confirm the first message from AWS.
-    ConstraintDescription: must be one e-mail address, or empty.
+    AllowedPattern: '([^@\s,]+@[^@\s,]+)?|none'
+    Description: An e-mail address that the alarms notify, or `none`. It gets nothing until you confirm the first message from AWS.
+    ConstraintDescription: must be one e-mail address, none, or empty.
   AlarmTopicArn:
     Type: String
     Default: ''
@@ -323,6 +323,13 @@ Parameters:
     ConstraintDescription: must be the name of a secret or a parameter without a leading slash, or empty.
 
 Rules:
+  AlarmsNotifySomebody:
+    RuleCondition: !And [!Equals [!Ref Alarms, 'yes'], !Equals [!Ref AlarmTopicArn, '']]
+    Assertions:
+      - Assert: !Not [!Equals [!Ref AlarmEmail, '']]
+        AssertDescription: >-
+          The alarms would notify nobody, so a backup could fail for days. Set AlarmEmail or AlarmTopicArn. To notify nobody,
+          set AlarmEmail to none.
   SubnetsAreOfTheVpc:
     Assertions:
       - Assert:
@@ -432,7 +439,7 @@ Conditions:
   HasCertificateAlarm: !And [!Condition HasTls, !Condition HasAlarms]
   HasBackupAlarm: !And [!Condition HasBucket, !Condition HasAlarms]
   HasCopyAlarm: !And [!Condition HasCopy, !Condition HasAlarms]
-  HasEmail: !And [!Condition HasAlarms, !Not [!Equals [!Ref AlarmEmail, '']]]
+  HasEmail: !And [!Condition HasAlarms, !Not [!Equals [!Ref AlarmEmail, '']], !Not [!Equals [!Ref AlarmEmail, none]]]
   HasTopic: !And [!Condition HasAlarms, !Not [!Equals [!Ref AlarmTopicArn, '']]]
   IsScraped: !Not [!Equals [!Ref MonitoringSecurityGroupId, '']]
   OpensMetrics: !Or [!Condition HasBalancer, !Condition IsScraped]
@@ -554,6 +561,17 @@ Resources:
                 Effect: Allow
                 Action: [autoscaling:CompleteLifecycleAction, autoscaling:RecordLifecycleActionHeartbeat]
                 Resource: !Sub 'arn:${AWS::Partition}:autoscaling:${AWS::Region}:${AWS::AccountId}:autoScalingGroup:*:autoScalingGroupName/${AWS::StackName}'
+              - Sid: SeeLeftVolumes
+                Effect: Allow
+                Action: ec2:DescribeVolumes
+                Resource: '*'
+              - Sid: KeepTheVolume
+                Effect: Allow
+                Action: ec2:ModifyInstanceAttribute
+                Resource: !Sub 'arn:${AWS::Partition}:ec2:${AWS::Region}:${AWS::AccountId}:instance/*'
+                Condition:
+                  StringLike: { 'aws:ResourceTag/aws:autoscaling:groupName': !Ref 'AWS::StackName' }
+                  StringEqualsIgnoreCase: { 'ec2:Attribute': blockDeviceMapping }
               - Sid: TagTheGroup
                 Effect: Allow
                 Action: autoscaling:CreateOrUpdateTags
@@ -624,7 +642,7 @@ Resources:
         Statement:
           - Sid: ListSnapshots
             Effect: Allow
-            Action: [s3:ListBucket, s3:ListBucketVersions, s3:GetBucketVersioning]
+            Action: [s3:ListBucket, s3:ListBucketVersions, s3:GetBucketVersioning, s3:GetEncryptionConfiguration]
             Resource: !Sub 'arn:${AWS::Partition}:s3:::${SnapshotBucket}'
           - Sid: KeepSnapshots
             Effect: Allow

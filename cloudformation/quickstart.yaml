@@ -161,7 +161,7 @@ Parameters:
     Default: delete
     AllowedValues: [delete, keep]
     Description: >-
-      If `delete`, a data volume is deleted with its instance; the other members have copies of the data. If `keep`, the
+      If `delete`, a data volume is deleted with its instance, once its node has released it. If `keep`, all
       volumes remain and cost money until you delete them, even after the stack is deleted.
   Snapshots:
     Type: String
@@ -276,9 +276,9 @@ Parameters:
   AlarmEmail:
     Type: String
     Default: ''
-    AllowedPattern: '([^@\s,]+@[^@\s,]+)?'
-    Description: An e-mail address that the alarms notify. It gets nothing until you confirm the first message from AWS.
-    ConstraintDescription: must be one e-mail address, or empty.
+    AllowedPattern: '([^@\s,]+@[^@\s,]+)?|none'
+    Description: An e-mail address that the alarms notify, or `none`. It gets nothing until you confirm the first message from AWS.
+    ConstraintDescription: must be one e-mail address, none, or empty.
   AlarmTopicArn:
     Type: String
     Default: ''
@@ -364,6 +364,13 @@ Parameters:
       allows outbound HTTP, for Debian's packages.
 
 Rules:
+  AlarmsNotifySomebody:
+    RuleCondition: !And [!Equals [!Ref Alarms, 'yes'], !Equals [!Ref AlarmTopicArn, '']]
+    Assertions:
+      - Assert: !Not [!Equals [!Ref AlarmEmail, '']]
+        AssertDescription: >-
+          The alarms would notify nobody, so a backup could fail for days. Set AlarmEmail or AlarmTopicArn. To notify nobody,
+          set AlarmEmail to none.
   ARestoreNeedsSnapshots:
     RuleCondition: !Not [!Equals [!Ref RestoreFrom, '']]
     Assertions:

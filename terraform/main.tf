@@ -83,10 +83,10 @@ resource "aws_cloudformation_stack" "etcd" {
   name         = var.name
   template_url = "https://${aws_s3_object.template.bucket}.s3.${data.aws_region.current.id}.${data.aws_partition.current.dns_suffix}/${aws_s3_object.template.key}"
   capabilities = ["CAPABILITY_IAM"]
-  # A parameter that is not set keeps the template's default. So does AlarmEmail = "none".
+  # A parameter that is not set keeps the template's default.
   parameters = {
     for name, value in local.parameters : name => try(join(",", value), tostring(value))
-    if value != null && (name != "AlarmEmail" || value != "none")
+    if value != null
   }
 
   # A new group would be a new, empty cluster.

@@ -82,7 +82,7 @@ variable "VolumeKmsKeyArn" {
 }
 
 variable "DataVolumesOnTermination" {
-  description = "If `delete`, a data volume is deleted with its instance; the other members have copies of the data. If `keep`, the volumes remain and cost money until you delete them, even after the stack is deleted."
+  description = "If `delete`, a data volume is deleted with its instance, once its node has released it. If `keep`, all volumes remain and cost money until you delete them, even after the stack is deleted."
   type        = string
   default     = null
 }
@@ -216,7 +216,7 @@ variable "Alarms" {
 }
 
 variable "AlarmEmail" {
-  description = "An e-mail address that the alarms notify. It gets nothing until you confirm the first message from AWS."
+  description = "An e-mail address that the alarms notify, or `none`. It gets nothing until you confirm the first message from AWS."
   type        = string
   default     = null
 }

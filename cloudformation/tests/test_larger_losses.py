@@ -29,7 +29,7 @@ def render(name: str, **parameters: str) -> Rendering:
 
 
 def members(**parameters: str) -> Rendering:
-    return nested_stack(ROOT, render("quickstart", **parameters).resources["Peers"])
+    return nested_stack(ROOT, render("quickstart", AlarmEmail="none", **parameters).resources["Peers"])
 
 
 def properties(stack: Rendering, reference: str) -> Any:
@@ -162,7 +162,7 @@ class CopyTest(unittest.TestCase):
         by_default = members(CopyBucket="copy", CopyKmsKey=COPY_KEY)
         self.assertEqual({"kms:Decrypt", "kms:GenerateDataKey"}, actions(properties(by_default, "CopyTargetPolicy")["PolicyDocument"]["Statement"], PSEUDO["SnapshotKey.Arn"]))
         self.assertEqual([], self.source.refusals() + by_default.refusals())
-        for stack in (members(CopyBucket="copy"), members(CopyBucket="copy", SnapshotKmsKey=KEY), render("quickstart", CopyBucket="copy")):
+        for stack in (members(CopyBucket="copy"), members(CopyBucket="copy", SnapshotKmsKey=KEY), render("quickstart", AlarmEmail="none", CopyBucket="copy")):
             self.assertRegex(stack.refusals()[0], "requires CopyKmsKey.*WithKmsKey=yes")
         self.assertIn("requires Snapshots=yes", members(CopyBucket="copy", Snapshots="no").refusals()[0])
 

@@ -547,6 +547,14 @@ class TemplatesTest(unittest.TestCase):
             (rule,) = load(name)["Rules"]["SubnetsAreOfTheVpc"]["Assertions"]
             self.assertEqual({"Fn::EachMemberEquals": [{"Fn::ValueOf": ["SubnetIds", "VpcId"]}, {"Ref": "VpcId"}]}, rule["Assert"])
 
+    def test_theAlarmsNeedAnAddressATopicOrTheWordNone(self) -> None:
+        topic = "arn:aws:sns:us-east-1:123456789012:topic"
+        for name, without_alarms in (("etcd-peers", {"Alarms": "no"}), ("quickstart", {"Alarms": "no"}), ("backup-copy", {"SourceAccount": "210987654321"})):
+            self.assertRegex(" ".join(render(name).refusals()), "would notify nobody")
+            for choice in ({"AlarmEmail": "none"}, {"AlarmEmail": "a@example.com"}, {"AlarmTopicArn": topic}, without_alarms):
+                self.assertEqual([], render(name, **choice).refusals())
+            self.assertEqual({}, render(name, AlarmEmail="none").of_type("AWS::SNS::Subscription"))
+
     def test_evenSizesAreRefused(self) -> None:
         self.assertEqual(["1", "3", "5", "7"], load("etcd-peers")["Parameters"]["ClusterSize"]["AllowedValues"])
 

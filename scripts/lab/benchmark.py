@@ -30,6 +30,7 @@ from benchmarks.choice import choice
 from benchmarks.clients import clients
 from benchmarks.compare import compare
 from benchmarks.etcd_client import Writer, ask, encode, fill, healthy
+from benchmarks.keeping_up import keep_up
 from benchmarks.lab import AWS_CLI, JAVA, KEYS, Lab
 from benchmarks.leases import leases
 from benchmarks.namespace import namespace
@@ -385,7 +386,7 @@ ROWS: dict[str, Callable[[Lab, argparse.Namespace], list[Row]]] = {
     "snapshot": snapshot, "defragment": defragment, "page": page, "options": java_options,
     "release": release, "restore": restore, "changes": changes, "tenfold": tenfold, "compare": compare, "clients": clients,
     "namespace": namespace, "usage": usage, "recovery": recovery, "choice": choice, "release-backup": release_backup, "leases": leases,
-    "undo": undo, "rest": rest, "own-data": own_data, "go-back": go_back, **distant.ROWS,
+    "undo": undo, "rest": rest, "own-data": own_data, "go-back": go_back, "keep-up": keep_up, **distant.ROWS,
 }  # fmt: skip
 
 

@@ -22,7 +22,7 @@ from test_templates import SUM, Rendering, Template
 
 PUBLIC = (
     "package", "etcd-aws", "deploy", "destroy",
-    "node/aws-request", "node/guard-metadata", "developer/acceptance",
+    "node/aws-request", "node/guard-metadata", "node/restore-volume", "developer/acceptance",
 )  # fmt: skip
 AMD64, ARM64 = 0x3E, 0xB7  # ELF machine types
 IMAGE = "ami-760aaa0f"  # one that moto knows

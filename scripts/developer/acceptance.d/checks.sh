@@ -55,6 +55,21 @@ on() { # INSTANCE SCRIPT
 install_client() { on "$proxy" "echo $(base64 <"$root/scripts/developer/acceptance.d/client" | tr -d '\n') | base64 -d >/var/tmp/client"; }
 client() { on "$proxy" "bash /var/tmp/client $*"; } # COMMAND...
 
+# A dry run of EC2 tests only the permission.
+expect_answer() { # ANSWER MEMBER INSTANCE PARAMETERS
+    local said
+    said=$(on "$2" "PATH=\$PATH:/opt/etcd-aws aws-request ec2 -d 'Action=ModifyInstanceAttribute&Version=2016-11-15&DryRun=true&InstanceId=$3&$4' || true")
+    [[ $said == *"<Code>$1</Code>"* ]] || fail "EC2 must answer $1 if $2 changes $4 of $3, but has answered: $said"
+}
+
+check_right_to_keep_volume() { # MEMBER
+    local volume='Attribute=blockDeviceMapping&BlockDeviceMapping.1.DeviceName=/dev/xvdf&BlockDeviceMapping.1.Ebs.DeleteOnTermination=false'
+    expect_answer DryRunOperation "$1" "$1" "$volume"
+    expect_answer UnauthorizedOperation "$1" "$proxy" "$volume"
+    expect_answer UnauthorizedOperation "$1" "$1" UserData.Value=dHJ1ZQo%3D
+    expect_answer UnauthorizedOperation "$1" "$1" "GroupId.1=$(from_stack Output ClientSecurityGroupId)"
+}
+
 # Sets members, and succeeds if the group has three instances in these states, apart from the former ones.
 has_members() { # STATES [FORMER INSTANCES]
     local found

@@ -21,6 +21,7 @@ step_1() {
     check_cluster
     describe_versions
     for member in $members; do on "$member" "etcd-aws doctor" || fail "doctor finds a problem on $member"; done
+    check_right_to_keep_volume "${members%% *}"
     check_no_alarm_fired
 }
 
@@ -41,12 +42,14 @@ step_3() {
     [[ -n $leader && " $members " == *" $leader "* ]] || fail "status names no member of the group as the leader"
     aws autoscaling terminate-instance-in-auto-scaling-group --instance-id "$leader" --no-should-decrement-desired-capacity >/dev/null
     check_cluster "$leader"
+    [[ $(on "${members%% *}" "etcd-aws doctor || true") != *"has left the volume"* ]] || fail "$leader has left its volume, although it was replaced in order"
     check_no_alarm_fired
 }
 
 step_4() {
     aws ec2 terminate-instances --instance-ids "${members%% *}" >/dev/null
     check_cluster "${members%% *}"
+    await "doctor lists the volume that this member has left" on "${members%% *}" "etcd-aws doctor | grep 'has left the volume'"
 }
 
 step_5() {

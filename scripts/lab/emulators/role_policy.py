@@ -4,7 +4,7 @@ The actions and resources follow AWS's Service Authorization Reference.
 """
 
 import json
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass, field
 from fnmatch import fnmatchcase
 from typing import Any
@@ -46,10 +46,13 @@ class Access:
             return all(matches(value, wanted) for value in values)
         if operator == "StringLike":
             return any(matches(value, wanted) for value in values)
+        if operator == "StringEqualsIgnoreCase":
+            return [value.lower() for value in values] == [wanted.lower()]
         return bool({"StringEquals": values == [wanted], "Null": (not values) == (wanted == "true")}[operator])
 
 
-def access_of(request: Request) -> Access:
+def access_of(request: Request, group_of: Callable[[str], str | None] = lambda _: None) -> Access:
+    """group_of finds the group of an instance."""
     service, body = service_of(request), request.get_data()
     if service == "s3":
         return access_to_s3(request)
@@ -60,6 +63,8 @@ def access_of(request: Request) -> Access:
         stream = f"arn:aws:logs:{SCOPE}:log-group:{arguments.get('logGroupName')}:log-stream:{arguments.get('logStreamName')}"
         return Access(f"{service}:{target.rpartition('.')[2]}", stream if service == "logs" else arguments.get("SecretId", "*"))
     form = request.form
+    if form["Action"] == "ModifyInstanceAttribute":
+        return access_to_instance(form, group_of(form["InstanceId"]))
     group = form.get("AutoScalingGroupName") or form.get("Tags.member.1.ResourceId")
     if not group or form["Action"].startswith("Describe"):
         return Access(f"{service}:{form['Action']}")
@@ -67,11 +72,20 @@ def access_of(request: Request) -> Access:
     return Access(f"{service}:{form['Action']}", f"arn:aws:autoscaling:{SCOPE}:autoScalingGroup:id:autoScalingGroupName/{group}", {"aws:TagKeys": tag_keys})
 
 
+def access_to_instance(form: Mapping[str, str], group: str | None) -> Access:
+    """A request changes one attribute. It names that in the parameter Attribute, or by the name of another parameter."""
+    named = {name.partition(".")[0] for name in form} - {"Action", "Version", "InstanceId", "DryRun", "Attribute", "Value"}
+    attributes = {name.lower() for name in (*named, form.get("Attribute", "")) if name}
+    context = {"ec2:Attribute": sorted(attributes), "aws:ResourceTag/aws:autoscaling:groupName": [group] if group else []}
+    return Access("ec2:ModifyInstanceAttribute", f"arn:aws:ec2:{SCOPE}:instance/{form['InstanceId']}", context)
+
+
 def access_to_s3(request: Request) -> Access:
     named, _, _ = f".{request.host}".rpartition(".s3.")
     bucket, _, key = f"{named[1:]}{request.path}".strip("/").partition("/")
     if not key:
-        action = "ListBucketVersions" if "versions" in request.args else "GetBucketVersioning" if "versioning" in request.args else "ListBucket"
+        others = {"versions": "ListBucketVersions", "versioning": "GetBucketVersioning", "encryption": "GetEncryptionConfiguration"}
+        action = next((name for word, name in others.items() if word in request.args), "ListBucket")
         assert request.method in ("GET", "HEAD"), f"{request.method} {request.url} is not known here"
         return Access(f"s3:{action}", f"arn:aws:s3:::{bucket}")
     action = {"GET": "GetObject", "HEAD": "GetObject", "PUT": "PutObject", "POST": "PutObject", "DELETE": "DeleteObject"}[request.method]

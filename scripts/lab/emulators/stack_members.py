@@ -13,7 +13,7 @@ from emulators.cluster import SecureCluster
 from emulators.encryption import Encryption
 from emulators.machine_image import ETCD_ARCHIVE, etcd_release
 from emulators.report_targets import SIGNALLED
-from emulators.role_policy import Access, matches
+from emulators.role_policy import Access, access_of, matches
 from emulators.stack_server import Stack
 from nodes import AWS_ADDRESS, SUBNET, Machine
 from server import Aws, service_of
@@ -33,7 +33,7 @@ def s3_action(request: Request) -> str:
         return "AbortMultipartUpload" if "uploadId" in query else "DeleteObject"
     if "/" in request.path.strip("/"):
         return "GetObjectVersion" if "versionId" in query else "GetObject"
-    others = {"versions": "ListBucketVersions", "versioning": "GetBucketVersioning", "location": "GetBucketLocation"}
+    others = {"versions": "ListBucketVersions", "versioning": "GetBucketVersioning", "location": "GetBucketLocation", "encryption": "GetEncryptionConfiguration"}
     return next((action for name, action in others.items() if name in query), "ListBucket")
 
 
@@ -70,6 +70,10 @@ class Members(SecureCluster):
         lacking = [each.action for each in needs_of_key(request, self.encryptions) if not each.is_allowed_in(self.statements)] if service == "s3" else []
         if not any(not resource or matches(resource, each["Resource"]) for each in allowed):
             lacking = [f"{service}:{action}"]
+        if action == "ModifyInstanceAttribute" and not access_of(request, self.group_of).is_allowed_in(self.statements):
+            if "DryRun" not in request.form:
+                self.denied.append(f"ec2:{action}")
+            return Response("<Response><Errors><Error><Code>UnauthorizedOperation</Code></Error></Errors></Response>", 403)
         if lacking:
             self.denied.append(f"{lacking[0]} {resource}")
             return Response("<Error><Code>AccessDenied</Code></Error>", 403)
@@ -77,6 +81,10 @@ class Members(SecureCluster):
             self.signals[request.form["UniqueId"]] = request.form["Status"]
             return Response(SIGNALLED)
         return self.cloud.aws.call(request)
+
+    def group_of(self, instance: str) -> str | None:
+        """A proxy has the last address of the subnet."""
+        return next((self.group for each in self.cloud.aws.instances if each["id"] == instance and each["address"] != f"{SUBNET}.250"), None)
 
     def create(self, stack: Stack) -> None:
         """Creates the resources that the emulated CloudFormation only lists."""

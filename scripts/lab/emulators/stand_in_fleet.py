@@ -28,11 +28,15 @@ STAND_INS = {
         status) [[ ! -e lost ]] || { echo No working cluster found; exit 10; }
             [[ ! -e degraded ]] || { echo Degraded; exit 10; }
             printf 'Healthy\\n%s us-east-1a InService leader\\n' "$(<leader)" ;;
-        doctor) [[ ! -e ill ]] || { echo a check has failed; exit 10; } ;;
+        doctor) [[ ! -e ill ]] || { echo a check has failed; exit 10; }
+            [[ ! -e left ]] || echo an instance has left the volume vol-1 ;;
         snapshot) if [[ $2 == save ]]; then touch saves; else rm lost; fi ;;
         *) echo "etcd-aws 1.2.3" ;;
     esac""",
     "etcdctl": """[[ ! -e lost ]] && case $1 in put) echo "$3" >"keys/$3" ;; get) cat keys/* ;; member) cat members ;; esac""",
+    "aws-request": """code=UnauthorizedOperation
+        for id in $(<instances); do [[ $3 != *"InstanceId=$id&Attribute=blockDeviceMapping"* && ! -e allows_all ]] || code=DryRunOperation; done
+        echo "<Code>$code</Code>"; exit 22""",
     "etcd": "echo etcd Version: 3.7.5",
     "journalctl": "cat journal",
     "sleep": "exec /bin/sleep 0.1",
@@ -90,6 +94,7 @@ class StandInFleet:
         if stack.has("NodeRole"):
             self.members.append(instance)
             write(self.directory / "leader", instance)
+            write(self.directory / "instances", " ".join(self.members))
             leader = {"MetricName": "HasLeader", "Dimensions": [{"Name": "Group", "Value": stack.name}], "Value": 1, "Timestamp": datetime.now(UTC).replace(tzinfo=None) - timedelta(seconds=5)}
             cloudwatch_backends[ACCOUNT]["us-east-1"].put_metric_data("etcd-aws", [leader])
         return instance
@@ -116,6 +121,8 @@ class StandInFleet:
     def end(self, instance: str) -> None:
         if instance in self.members:
             self.members.remove(instance)
+            if self.states[instance] != "Terminating:Proceed":
+                write(self.directory / "left", "")
             if not self.members:
                 write(self.directory / "lost", "")
                 self.at("loss")

@@ -49,7 +49,7 @@ class DestroyTest(OperatorTest):
         self.assertEqual(("DELETE_COMPLETE", 4), (stack.status, len(self.aws.snapshots)))
         self.assertRegex(said, f"(?s)etcd-Peers-2/{FIRST}  Terminating:Wait\n.*etcd-Network-1/NatGateway  DELETE_COMPLETE\n.*deleted etcd\n")
         self.assertIn(f"the last snapshot is {self.aws.snapshots[-1]}\n", said)
-        self.assertRegex(said, rf"costs money .*\n  - the bucket {self.buckets()[0]}, .*\n  - the KMS key {self.enabled_keys()[0]}, .*\n  - the audit log.*\n  - the volume vol-0, \$1.60 a month.*\n$")
+        self.assertRegex(said, rf"costs money .*\n  - the bucket {self.buckets()[0]}, .*\n  - the KMS key {self.enabled_keys()[0]}, .*\n  - the audit log.*\n  - the volume vol-0, \$1.60 a month.*\n.*From a volume that was left.*\n$")
         self.assertIn(f"run: scripts/deploy quickstart etcd --restore-from s3://{self.buckets()[0]}/etcd-Peers-2\n", said)
         self.assertNotRegex(said, "etcdctl|cannot|CREATE_|No member has")
 

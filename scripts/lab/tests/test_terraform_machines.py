@@ -61,6 +61,7 @@ class AppliedExample(CloudInitAccount):
         write(example.directory / "terraform.tfvars", 'alarm_email = "none"\n')
         example.shell("tofu init; tofu apply -auto-approve")
         self.member_policy = example.resource("module.etcd.aws_iam_role_policy.node")["policy"]
+        self.group_name = str(example.resource("module.etcd.aws_autoscaling_group.members")["name"])
         self.client_policy = example.resource("aws_iam_role_policy.client")["policy"]
         self.member_data = base64.b64decode(example.resource("module.etcd.aws_launch_template.members")["user_data"]).decode()
         self.client_data = example.resource("aws_instance.client")["user_data"]
@@ -76,7 +77,7 @@ class AppliedExample(CloudInitAccount):
     def call(self, request: Request) -> Any:
         if not service_of(request):  # a public file, such as the agent of Session Manager
             return Response(status=404)
-        access = access_of(request)
+        access = access_of(request, lambda instance: None if instance == self.client["id"] else self.group_name)
         request.environ["wsgi.input"] = io.BytesIO(request.get_data())  # moto reads the body again
         if not access.is_allowed_by(self.client_policy if request.remote_addr == self.client["address"] else self.member_policy):
             self.denied.append(access)

@@ -95,7 +95,7 @@ class ValidateTest(DirectoryTest):
         main.write_text(snippet.replace('"ops@example.com"', "null"))
         self.assertIn("The alarms would notify nobody", self.root.shell("tofu plan", code=1))
         main.write_text(snippet.replace('"ops@example.com"', '"none"'))
-        self.assertNotIn("AlarmEmail", self.root.shell("tofu plan"))  # The template refuses that value.
+        self.assertRegex(self.root.shell("tofu plan"), '"AlarmEmail" += "none"')
 
     def test_theSnippetOfTheManualPlansACluster(self) -> None:
         self.assertEqual(["create"], self.plan_snippet("docs/install/terraform.md")["module.etcd.aws_autoscaling_group.members"])

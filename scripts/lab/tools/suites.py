@@ -137,6 +137,7 @@ ALL = [
     java("recording", "backup"),
     java("replay", "backup"),
     java("survivor", "backup"),
+    with_own_mounts(java("volumes", "backup membership", needs_root=True)),
     java("snapshots", "backup"),
     java("undo", "backup"),
     java("kubernetes", "backup", Tools.DEPLOY),

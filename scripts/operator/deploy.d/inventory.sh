@@ -126,8 +126,9 @@ what_stays() { # GROUP
     [[ -n $(beside "$1" NodeRole)$bucket$log ]] || return 0 # proxies keep no volume
     aws ec2 describe-volumes --filters "Name=tag:etcd-aws:cluster,Values=$1" Name=status,Values=available --query 'Volumes[].[VolumeId, Size]' --output text |
         LC_ALL=C awk -v price="$VOLUME_GIB_MONTH" '{
-            printf "  - the volume %s, $%.2f a month. To delete it, run: aws ec2 delete-volume --volume-id %s\n", $1, $2 * price, $1 }' ||
-        echo "  - the data volumes, if the stack had DataVolumesOnTermination=keep. They cannot be listed, for the reason above"
+            printf "  - the volume %s, $%.2f a month. To delete it, run: aws ec2 delete-volume --volume-id %s\n", $1, $2 * price, $1 }
+            END { if (NR) print "    A volume can have writes that the backup lacks. See \"From a volume that was left\" in docs/backup/restore.md" }' ||
+        echo "  - each data volume that its node has not released. They cannot be listed, for the reason above"
 }
 
 what_stays_of_copy() {

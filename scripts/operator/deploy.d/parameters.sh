@@ -77,8 +77,14 @@ choose_alarm_address() {
             fail 2 "the alarms need an address, or a backup could fail for days. Add --parameter AlarmEmail=ADDRESS, or --parameter AlarmEmail=none; nothing was changed"
         given[AlarmEmail]=$address
     fi
-    if [[ $address == none ]]; then given[AlarmEmail]=""; fi
+    if ! grep -q '^  AlarmsNotifySomebody:' "$template"; then # such a template knows no none
+        if [[ $(value AlarmEmail) == none ]]; then given[AlarmEmail]=""; fi
+    elif [[ -z $(value AlarmEmail)$(value AlarmTopicArn) && $(value Alarms) != no ]]; then
+        given[AlarmEmail]=none # an existing stack keeps its choice
+    fi
 }
+
+alarm_address() { value AlarmEmail | sed 's/^none$//'; }
 
 give() { # KEY=VALUE
     [[ $1 =~ ^[A-Za-z0-9]+= ]] || fail 2 "--parameter requires KEY=VALUE, with only letters and digits in KEY"

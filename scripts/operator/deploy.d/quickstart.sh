@@ -49,7 +49,7 @@ show_how_to_connect() {
     read -r instance _ <<<"$(instances_in_service "${proxies:-$members}")" # without an instance, the advice names the group
     if [[ $(value StackFormat) != 1 ]]; then tls=" --endpoints https://127.0.0.1:2379 --cacert $pki/ca.pem --cert $pki/client.pem --key $pki/client.pem"; fi
     echo
-    if [[ $(value Alarms) == yes && -z $(value AlarmEmail)$(value AlarmTopicArn) ]]; then
+    if [[ $(value Alarms) == yes && -z $(alarm_address)$(value AlarmTopicArn) ]]; then
         echo "The alarms notify nobody yet. To change that, run: scripts/deploy stack $stack cloudformation/quickstart.yaml --parameter AlarmEmail=ADDRESS"
     fi
     if [[ $(value AdminAccess) == session-manager && -n $instance ]]; then

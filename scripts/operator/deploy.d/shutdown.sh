@@ -30,7 +30,7 @@ offer_release() { # INSTANCE REASON
     reason_told[$1]=$2
     echo "$1 is waiting: $2"
     echo "  If Session Manager still reaches it, see its log with journalctl -u etcd-aws in: aws ssm start-session --region $region --target $1"
-    echo "  To release it, type $1 and Enter. Writes that only this instance has are then lost"
+    echo "  To release it, type $1 and Enter. Writes that only this instance has are then in no backup"
     echo "  If etcd-aws does not run there, AWS ends the instance after 5 minutes in any case"
 }
 

@@ -141,7 +141,7 @@ apply_stack() {
     follow_stack "$start" pause_in_change "$change_set"
     [[ $status == "${type}_COMPLETE" ]] || explain_failure
     aws cloudformation describe-stacks --stack-name "$stack" --query 'Stacks[0].Outputs[].[OutputKey, OutputValue]' --output text || fail_without_outputs
-    if [[ -n $(value AlarmEmail) && $(value Alarms) != no ]] && differs AlarmEmail; then
+    if [[ -n $(alarm_address) && $(value Alarms) != no ]] && differs AlarmEmail; then
         echo "AWS has sent a message to $(value AlarmEmail). Confirm the subscription in it, or the alarms will not reach you"
     fi
     show_what_clients_need

@@ -10,6 +10,8 @@
     software/amazon/awssdk/services/ec2/model/Ec2Re*,
     software/amazon/awssdk/services/ec2/model/DescribeInstancesRe*,
     software/amazon/awssdk/services/ec2/model/DescribeInstanceTypesRe*,
+    software/amazon/awssdk/services/ec2/model/DescribeVolumesRe*,
+    software/amazon/awssdk/services/ec2/model/ModifyInstanceAttributeRe*,
     software/amazon/awssdk/services/ec2/model/CopySnapshotRe*,
     software/amazon/awssdk/services/ec2/model/*SpotFleetRequest*,
     software/amazon/awssdk/services/ec2/model/*SpecificationRe*,

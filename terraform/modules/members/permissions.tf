@@ -44,6 +44,20 @@ locals {
         Resource = [local.group_arn]
       },
       {
+        Sid      = "SeeLeftVolumes"
+        Action   = ["ec2:DescribeVolumes"]
+        Resource = ["*"]
+      },
+      {
+        Sid      = "KeepTheVolume"
+        Action   = ["ec2:ModifyInstanceAttribute"]
+        Resource = ["arn:${local.partition}:ec2:${local.region}:${local.account}:instance/*"]
+        Condition = {
+          StringLike             = { "aws:ResourceTag/aws:autoscaling:groupName" = var.name }
+          StringEqualsIgnoreCase = { "ec2:Attribute" = "blockDeviceMapping" }
+        }
+      },
+      {
         Sid      = "TagTheGroup"
         Action   = ["autoscaling:CreateOrUpdateTags"]
         Resource = [local.group_arn]
@@ -59,7 +73,7 @@ locals {
       },
       {
         Sid      = "ListSnapshots"
-        Action   = ["s3:ListBucket", "s3:ListBucketVersions", "s3:GetBucketVersioning"]
+        Action   = ["s3:ListBucket", "s3:ListBucketVersions", "s3:GetBucketVersioning", "s3:GetEncryptionConfiguration"]
         Resource = ["${local.s3_arn}${module.backup.bucket}"]
       },
       {

@@ -1,6 +1,7 @@
 package io.etcdaws.health;
 
 import io.etcdaws.backup.V2KeyDetector;
+import io.etcdaws.backup.ports.BackupAccess;
 import io.etcdaws.health.rules.ClusterVerdict;
 import io.etcdaws.health.rules.Diagnosis;
 import io.etcdaws.health.rules.EtcdUpgradeChecks;
@@ -87,7 +88,15 @@ public final class DoctorCommand implements ReadOnlyCommand {
                     hasV2Keys
                             ? Optional.of(new Problem(V2KeyDetector.FINDING, Fix.of(V2KeyDetector.FIX)))
                             : Optional.empty(),
-                    session.invocation().value(UPGRADE_TO).map(version -> readForUpgrade(version, data, hasV2Keys)));
+                    session.invocation().value(UPGRADE_TO).map(version -> readForUpgrade(version, data, hasV2Keys)),
+                    input.isMember()
+                            ? Optional.of(new AccessReader(
+                                            settings,
+                                            AccessReader.CONFIGURATION,
+                                            BackupAccess.of(session)::presentStore)
+                                    .read())
+                            : Optional.empty(),
+                    input.isMember() ? new VolumeReader(settings, session.system()).read(input) : Optional.empty());
             return report(Diagnosis.of(input.with(more)));
         } catch (CommandFailedException e) {
             return report(failed(e));

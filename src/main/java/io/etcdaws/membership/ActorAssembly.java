@@ -2,6 +2,7 @@ package io.etcdaws.membership;
 
 import io.etcdaws.membership.change.MembershipChanger;
 import io.etcdaws.membership.compare.MemberHashComparer;
+import io.etcdaws.membership.local.EbsDataVolumes;
 import io.etcdaws.membership.local.MachineLocalFiles;
 import io.etcdaws.membership.observe.EarlierBackupSource;
 import io.etcdaws.membership.observe.GroupScanner;
@@ -26,7 +27,6 @@ import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.platform.aws.AwsCallListener;
 import io.etcdaws.platform.aws.AwsGroupSource;
 import io.etcdaws.platform.aws.AwsSettings;
-import io.etcdaws.platform.aws.GroupActions;
 import io.etcdaws.platform.aws.ImdsClient;
 import io.etcdaws.platform.aws.InstanceMetadata;
 import io.etcdaws.platform.config.ReconcileSettings.Mode;
@@ -104,7 +104,7 @@ public record ActorAssembly(
             HttpEtcdClient etcd = client.apply(system);
             ReconcilerPorts ports = ports(
                     system, new Observing(metadata, group, patience, aws.calls().scanMaxAge()), etcd);
-            return Reconciler.create(ports, actuators(group.actions(), etcd), seenEarlier, result);
+            return Reconciler.create(ports, actuators(group, etcd), seenEarlier, result);
         });
     }
 
@@ -158,7 +158,7 @@ public record ActorAssembly(
                 backup);
     }
 
-    private Actuators actuators(GroupActions group, HttpEtcdClient client) {
+    private Actuators actuators(AwsGroupSource group, HttpEtcdClient client) {
         EtcdSettings etcd = settings.etcd();
         return new Actuators(
                 PeersFileWriter.create(peersFile(), settings.local().peersFile()),
@@ -173,7 +173,8 @@ public record ActorAssembly(
                         ? Optional.empty()
                         : Optional.of(
                                 (seen, view) -> new MemberHashComparer(client, etcd::endpoint).beforeVote(seen, view)),
-                group,
+                group.actions(),
+                new EbsDataVolumes(settings, group),
                 lastSnapshots);
     }
 

@@ -21,6 +21,7 @@ import java.util.stream.Stream;
  * @param pause it may be over; see {@link Observation#pause}
  * @param marks by their places, in ascending order from 1
  * @param agreement it may be about an earlier cluster
+ * @param beganClosed whether {@code setup} has kept other users from the role of the first members without being told to
  * @param room how many more tags the group can get for marks and the agreement, if each other part of the record keeps its room
  */
 public record GroupRecord(
@@ -30,6 +31,7 @@ public record GroupRecord(
         FoundersTag founders,
         Map<Integer, MemberMark> marks,
         Optional<LastAgreement> agreement,
+        boolean beganClosed,
         int room,
         TagKeys keys) {
     /** AWS's limit for a group. */
@@ -44,6 +46,7 @@ public record GroupRecord(
         /** The key ends with the place. It is below that of the founders, because each role may write those keys. */
         MARK,
         AGREEMENT,
+        CLOSED,
         BACKUP,
         /** A pause holds for all clusters of a group. */
         PAUSE,
@@ -56,6 +59,7 @@ public record GroupRecord(
                 case FOUNDERS -> prefix + ":founders";
                 case MARK -> prefix + ":founders:";
                 case AGREEMENT -> prefix + ":founders:data";
+                case CLOSED -> prefix + ":founders:closed";
                 case BACKUP -> prefix + ":backup";
                 case PAUSE -> OperatorPause.TAG;
                 case PAUSE_SEEN -> OperatorPause.CONFIRMATION_TAG;
@@ -109,6 +113,7 @@ public record GroupRecord(
                 FoundersTag.parse(valueOf(Part.FOUNDERS, tags, clusterKey)),
                 marksIn(tags, Part.MARK.keyBeside(clusterKey)),
                 LastAgreement.parse(valueOf(Part.AGREEMENT, tags, clusterKey)),
+                valueOf(Part.CLOSED, tags, clusterKey).contains(RecordChange.CLOSED.value()),
                 MOST_TAGS - tags.size() - (int) missing,
                 TagKeys.in(tags, clusterKey));
     }
@@ -130,11 +135,11 @@ public record GroupRecord(
     }
 
     public GroupRecord with(Optional<ClusterTag> other) {
-        return new GroupRecord(other, pause, backups, founders, marks, agreement, room, keys);
+        return new GroupRecord(other, pause, backups, founders, marks, agreement, beganClosed, room, keys);
     }
 
     GroupRecord with(LastAgreement known) {
-        return new GroupRecord(cluster, pause, backups, founders, marks, Optional.of(known), room, keys);
+        return new GroupRecord(cluster, pause, backups, founders, marks, Optional.of(known), beganClosed, room, keys);
     }
 
     public Optional<LastAgreement> agreementOf(ClusterId id) {

@@ -13,6 +13,8 @@ import io.etcdaws.model.tag.OperatorPause;
  * @param place the number of a mark, and otherwise 0
  */
 public record RecordChange(GroupRecord.Part part, int place, String value) {
+    public static final RecordChange CLOSED = new RecordChange(GroupRecord.Part.CLOSED, 0, "metadata");
+
     public static RecordChange of(ClusterTag tag) {
         return new RecordChange(GroupRecord.Part.CLUSTER, 0, tag.toString());
     }

@@ -96,6 +96,14 @@ final class S3BucketClient implements AutoCloseable {
         return location.getAuthority();
     }
 
+    boolean isOutsideAws() {
+        return endpoint.isPresent();
+    }
+
+    Optional<S3Encryption> encryption() {
+        return encryption;
+    }
+
     String urlOf(String key) {
         return "s3://" + name() + "/" + key;
     }

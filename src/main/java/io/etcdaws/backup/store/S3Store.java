@@ -1,7 +1,9 @@
 package io.etcdaws.backup.store;
 
+import io.etcdaws.model.read.ReadResult;
 import io.etcdaws.platform.aws.AwsSettings;
 import io.etcdaws.platform.config.S3Encryption;
+import io.etcdaws.platform.files.FileErrors;
 import io.etcdaws.platform.http.HttpDate;
 import io.etcdaws.platform.os.Threads;
 import java.io.IOException;
@@ -17,6 +19,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -198,14 +201,49 @@ public final class S3Store implements SnapshotStore {
 
     @Override
     public Instant tryToWrite() throws IOException {
+        return beginAndAbort()
+                .sdkHttpResponse()
+                .firstMatchingHeader("Date")
+                .flatMap(HttpDate::parse)
+                .orElseGet(Threads::wallClock);
+    }
+
+    private CreateMultipartUploadResponse beginAndAbort() throws IOException {
         String key = prefix + UUID.randomUUID();
         CreateMultipartUploadResponse upload =
                 S3Upload.begin(bucket, bucket.newUpload(key).build());
         S3Upload.abort(bucket, key, upload.uploadId());
-        return upload.sdkHttpResponse()
-                .firstMatchingHeader("Date")
-                .flatMap(HttpDate::parse)
-                .orElseGet(Threads::wallClock);
+        return upload;
+    }
+
+    /** AWS names the encryption of each upload. The ARN of a KMS key does not tell whether AWS manages that key, but the bucket's settings do. */
+    @Override
+    public ReadResult<String> whyOpen() throws IOException {
+        String algorithm = bucket.isOutsideAws() ? null : beginAndAbort().serverSideEncryptionAsString();
+        if (algorithm == null || bucket.encryption().flatMap(S3Encryption::key).isPresent()) {
+            return new ReadResult.Absent<>();
+        }
+        if (!algorithm.startsWith("aws:kms")) {
+            return new ReadResult.Known<>("its files get no KMS key");
+        }
+        try {
+            return bucket.encryption().isEmpty() && hasOwnDefaultKey()
+                    ? new ReadResult.Absent<>()
+                    : new ReadResult.Known<>("its files get the KMS key that AWS manages for S3");
+        } catch (IOException e) {
+            return new ReadResult.Unreadable<>(FileErrors.describe(e));
+        }
+    }
+
+    private boolean hasOwnDefaultKey() throws IOException {
+        return bucket
+                .call("s3:GetEncryptionConfiguration", s3 -> s3.getBucketEncryption(it -> it.bucket(bucket.name())))
+                .serverSideEncryptionConfiguration()
+                .rules()
+                .stream()
+                .flatMap(rule -> Stream.ofNullable(rule.applyServerSideEncryptionByDefault()))
+                .map(it -> Objects.toString(it.kmsMasterKeyID(), ""))
+                .anyMatch(key -> !key.isEmpty() && !key.endsWith("alias/aws/s3"));
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.etcdaws.backup.store;
 
+import io.etcdaws.model.read.ReadResult;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -114,6 +115,14 @@ public interface SnapshotStore extends AutoCloseable {
      * keeps a node whose clock is wrong from naming or deleting the wrong snapshots.
      */
     Instant tryToWrite() throws IOException;
+
+    /**
+     * Says why each role that may read all of S3 can read new files. The result is absent if they also need a KMS key of the customer, and for each
+     * store outside AWS. Fails if no file can be written.
+     */
+    default ReadResult<String> whyOpen() throws IOException {
+        return new ReadResult.Absent<>();
+    }
 
     /** Empty if this kind of store has no versions. */
     default Optional<S3Versions> versions() {

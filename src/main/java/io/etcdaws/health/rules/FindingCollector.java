@@ -53,8 +53,13 @@ public record FindingCollector(
 
     private static boolean isLocal(Kind kind, HealthCheckName check) {
         return switch (check) {
-            case METADATA, PERMISSIONS, SETTINGS, CERTIFICATES, CLOCK, DISK, DATA, PERIODIC_MODE, JOBS, PROXY -> true;
-            default -> kind == Kind.ETCD_EXITS || kind == Kind.ETCD_HANGS || kind == Kind.VOID_BOOTSTRAP;
+            case METADATA, PERMISSIONS, SETTINGS, CERTIFICATES, ACCESS, CLOCK, DISK, DATA, PERIODIC_MODE, JOBS, PROXY ->
+                true;
+            default ->
+                kind == Kind.ETCD_EXITS
+                        || kind == Kind.ETCD_HANGS
+                        || kind == Kind.VOID_BOOTSTRAP
+                        || kind == Kind.VOLUME_NOT_KEPT;
         };
     }
 

@@ -39,7 +39,12 @@ public record HealthCheckInput(
         boolean fromOutside) {
 
     /** The facts that only {@code doctor} collects, because they take time. */
-    public record DoctorFacts(Optional<InstalledEtcd> installed, Optional<Problem> v2Keys, Optional<Upgrade> upgrade) {}
+    public record DoctorFacts(
+            Optional<InstalledEtcd> installed,
+            Optional<Problem> v2Keys,
+            Optional<Upgrade> upgrade,
+            Optional<AccessChecks.Facts> access,
+            Optional<VolumeChecks.Facts> volumes) {}
 
     /**
      * The programs of etcd on a member.

@@ -135,6 +135,8 @@ public final class HealthChecks {
         RootRoleCheck.run(input, found);
         SameDataCheck.run(input, found);
         input.doctor().ifPresent(doctor -> {
+            doctor.access().ifPresent(it -> AccessChecks.run(it, found));
+            doctor.volumes().ifPresent(it -> VolumeChecks.run(it, input.seen(), found));
             doctor.v2Keys().ifPresent(it -> found.add(Kind.V2_KEYS, it));
             doctor.installed().ifPresent(it -> new InstalledEtcdChecks(input.seen(), it, found).run());
             doctor.upgrade().ifPresent(it -> new EtcdUpgradeChecks(it, it.target(), found).run(input.seen()));

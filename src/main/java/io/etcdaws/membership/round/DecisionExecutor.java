@@ -104,6 +104,7 @@ final class DecisionExecutor extends AbstractBehavior<DecisionExecutor.Command> 
     private final LocalDataActions data;
     private final PauseConfirmer pauses;
     private final StalledMemberWaker stalledMembers;
+    private final DataVolumeKeeper volumes;
     private final ActorRef<PeersFileWriter.Command> writer;
     private final Optional<ActorRef<OnChangeCommandRunner.Command>> changeCommand;
     private final ActorRef<PromotionDataChecker.Command> promotionChecker;
@@ -136,6 +137,7 @@ final class DecisionExecutor extends AbstractBehavior<DecisionExecutor.Command> 
         this.data = new LocalDataActions(ports);
         this.pauses = new PauseConfirmer(ports, actuators.group());
         this.stalledMembers = new StalledMemberWaker(ports, actuators.appendToLog());
+        this.volumes = new DataVolumeKeeper(ports, actuators.volumes());
         this.hookKeeper = hookKeeper;
         this.writer = context.spawn(actuators.writer(), "peers-file-writer", actuators.writerDispatcher());
         this.changeCommand = actuators.changeCommand().map(runner -> context.spawn(runner, "change-command-runner"));
@@ -190,6 +192,7 @@ final class DecisionExecutor extends AbstractBehavior<DecisionExecutor.Command> 
 
     private Behavior<Command> onExecute(Execute request) {
         noted = data.updateNotes(StartFacts.of(request.seen()), request.decision());
+        volumes.decided(request.decision(), request.seen());
         Optional<GroupTagger.FirstStart> start = firstStartBy(request);
         if (start.isEmpty()) {
             return tagFirst(request);
@@ -276,7 +279,7 @@ final class DecisionExecutor extends AbstractBehavior<DecisionExecutor.Command> 
             case WriteTag write -> tag(write, seen, replyTo);
             case CompleteLifecycle(var transition, var _) -> {
                 progress.doing("completing the lifecycle action");
-                hookKeeper.tell(new LifecycleHookKeeper.Complete(transition, seen, replyTo));
+                volumes.afterCalls(() -> hookKeeper.tell(new LifecycleHookKeeper.Complete(transition, seen, replyTo)));
             }
             case HoldLifecycle hold -> {
                 progress.doing("extending the lifecycle action");

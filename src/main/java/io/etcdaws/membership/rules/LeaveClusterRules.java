@@ -11,6 +11,7 @@ import io.etcdaws.membership.rules.decision.Decision.Wait;
 import io.etcdaws.membership.rules.decision.Decision.WriteTag;
 import io.etcdaws.membership.rules.decision.DecisionReason;
 import io.etcdaws.membership.rules.decision.Rule;
+import io.etcdaws.membership.rules.lifecycle.DataVolumeRules;
 import io.etcdaws.membership.rules.lifecycle.RootVolumeReplacementRules;
 import io.etcdaws.membership.rules.lifecycle.TerminateHookHeartbeatRules;
 import io.etcdaws.membership.rules.lifecycle.WarmPoolRules;
@@ -93,8 +94,8 @@ record LeaveClusterRules(TerminationNotice notice, Observation observation, Deci
         if (notice.isEmpty() || !isSpare(Optional.empty(), view, observation)) {
             return Optional.empty();
         }
-        return notice.map(it ->
-                Wait.forOthers("EC2 to terminate this instance", ruleFor(it).because(SPARE, it.evidence())));
+        return notice.map(
+                it -> Wait.forOthers(DataVolumeRules.TERMINATION, ruleFor(it).because(SPARE, it.evidence())));
     }
 
     private static Optional<LeaveClusterRules> ifNoticed(Observation observation, DecisionPolicy policy) {
@@ -385,7 +386,7 @@ record LeaveClusterRules(TerminationNotice notice, Observation observation, Deci
         }
         return observation.hooks().isOpen(LifecycleTransition.TERMINATING)
                 ? new CompleteLifecycle(LifecycleTransition.TERMINATING, reason(why))
-                : Wait.forOthers("EC2 to terminate this instance", reason(why));
+                : Wait.forOthers(DataVolumeRules.TERMINATION, reason(why));
     }
 
     private Decision hold(String waitingFor, String why) {

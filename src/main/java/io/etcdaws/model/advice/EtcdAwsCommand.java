@@ -25,6 +25,7 @@ public final class EtcdAwsCommand {
     public static final ShellCommand SETUP_AGAIN = own("setup --again");
     public static final ShellCommand SETUP_WITH_TLS = own("setup --tls-authority secretsmanager:SECRET");
     public static final ShellCommand SETUP_WITHOUT_TLS = own("setup --no-tls");
+    public static final ShellCommand CLOSE_ROLE = own("setup --again --set METADATA_USERS=root,etcd");
     public static final ShellCommand TAKE_OVER = own("setup --take-over");
     public static final ShellCommand SETUP_WITH_OLD_ETCD = own("setup --again --etcd OLD");
     public static final ShellCommand COMPACT_HOURLY = own("setup --again --etcd-set ETCD_AUTO_COMPACTION_RETENTION=1h");

@@ -97,6 +97,14 @@ public final class ExternalCommand {
         return PlainShellCommand.of("rm", file);
     }
 
+    public static ShellCommand closeFile(String file) {
+        return new Script("chgrp etcd " + ShellCommand.quote(file) + " && chmod 0640 " + ShellCommand.quote(file));
+    }
+
+    public static ShellCommand deleteVolume(String id) {
+        return PlainShellCommand.of("aws ec2 delete-volume --volume-id", id);
+    }
+
     public static ShellCommand startInstances(List<InstanceId> instances) {
         return PlainShellCommand.of("aws ec2 start-instances --instance-ids", instances.toArray());
     }

@@ -76,7 +76,7 @@ public final class IamPolicyCommand implements ReadOnlyCommand {
     public CommandUsage usage() {
         return CommandUsage.of("iam-policy", "Print the IAM policy that a node needs for a task.")
                 .withDetails(
-                        "member: for periodic mode, which reads the group, completes its lifecycle hooks and tags it.",
+                        "member: for periodic mode, which reads the group, completes its lifecycle hooks, tags it, and keeps its data volume.",
                         "once: for one-shot mode, which reads the group and tags it.",
                         "proxy: for a machine that is not a member.",
                         "install: for etcd-aws setup --signal. Add s3:GetObject and your secrets yourself.",

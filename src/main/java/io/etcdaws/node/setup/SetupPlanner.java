@@ -1,5 +1,6 @@
 package io.etcdaws.node.setup;
 
+import io.etcdaws.model.SecretSettings;
 import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.ProblemText;
@@ -22,6 +23,7 @@ import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.cli.UsageException;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.attribute.PosixFilePermission;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -160,10 +162,8 @@ public record SetupPlanner(SetupHost host, SetupOptions options, boolean takenOv
         SetupOptions used = copies.isEmpty() ? options : KeyCopies.usedBy(options);
         for (Map.Entry<String, String> settings :
                 SettingsFiles.of(used, tls, forwarder).entrySet()) {
-            // The URL of etcd's proxy may have a password.
-            boolean secret = settings.getKey().equals(NodePaths.ETCD_SETTINGS)
-                    && settings.getValue().contains("@");
-            files.add(File.of(host, settings.getKey(), settings.getValue(), secret ? Access.FOR_ETCD : Access.PUBLIC));
+            files.add(File.of(
+                    host, settings.getKey(), settings.getValue(), accessTo(settings.getKey(), settings.getValue())));
         }
         if (options.setting(MetadataGuard.SETTING).isPresent() || Files.exists(host.path(MetadataGuard.FILE))) {
             files.add(File.of(host, MetadataGuard.FILE, MetadataGuard.fileFor(options), Access.PUBLIC));
@@ -176,6 +176,15 @@ public record SetupPlanner(SetupHost host, SetupOptions options, boolean takenOv
                     Access.PUBLIC));
         }
         return files;
+    }
+
+    /** A file stays open if it has no new secret, because its readers may need it. {@code doctor} then names it. */
+    private Access accessTo(String file, String content) throws IOException {
+        Map<String, String> secrets = SecretSettings.in(InstalledSettings.variables(content));
+        boolean wereOpen = Files.exists(host.path(file))
+                && Files.getPosixFilePermissions(host.path(file)).contains(PosixFilePermission.OTHERS_READ)
+                && new InstalledSettings(host).in(file).entrySet().containsAll(secrets.entrySet());
+        return secrets.isEmpty() || wereOpen ? Access.PUBLIC : Access.FOR_ETCD;
     }
 
     /** An image may use either systemd-timesyncd or chrony. Amazon Linux uses this time service by default. */

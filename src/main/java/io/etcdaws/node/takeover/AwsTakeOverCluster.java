@@ -1,12 +1,14 @@
 package io.etcdaws.node.takeover;
 
-import io.etcdaws.model.ClusterTag;
+import io.etcdaws.backup.store.SnapshotStore;
+import io.etcdaws.backup.store.SnapshotStoreFactory;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.RecordChange;
 import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.aws.LocalNode;
 import io.etcdaws.model.etcd.EtcdEndpoint;
 import io.etcdaws.model.etcd.HostAddress;
+import io.etcdaws.model.read.ReadResult;
 import io.etcdaws.node.reports.UnitEnvironment;
 import io.etcdaws.node.rules.setup.SetupOptions;
 import io.etcdaws.node.rules.takeover.TakeOverPreflight;
@@ -27,6 +29,7 @@ import io.etcdaws.platform.etcd.credentials.CredentialsException;
 import io.etcdaws.platform.logging.Logging;
 import io.etcdaws.platform.os.Threads;
 import java.io.IOException;
+import java.net.URI;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -39,6 +42,7 @@ public final class AwsTakeOverCluster implements TakeOverCluster {
     /** In probe timeouts, as for all commands. */
     private static final int PATIENCE = 4;
 
+    private final Settings settings;
     private final EtcdSettings etcd;
     private final AwsClients aws;
     private final AwsGroupSource groups;
@@ -58,6 +62,7 @@ public final class AwsTakeOverCluster implements TakeOverCluster {
     }
 
     private AwsTakeOverCluster(CommandSession session, Settings settings) throws IOException {
+        this.settings = settings;
         etcd = settings.etcd();
         aws = session.aws(settings);
         groups = AwsGroupSource.create(aws.system(), settings.aws(), AwsCallListener.NONE);
@@ -103,8 +108,16 @@ public final class AwsTakeOverCluster implements TakeOverCluster {
     }
 
     @Override
-    public void tag(String group, ClusterTag tag) {
-        BlockingAwsCall.await(aws.settings(), () -> groups.actions().write(aws.node(), group, RecordChange.of(tag)));
+    public void write(String group, RecordChange change) {
+        BlockingAwsCall.await(aws.settings(), () -> groups.actions().write(aws.node(), group, change));
+    }
+
+    @Override
+    public ReadResult<String> whyBackupIsOpen() throws IOException {
+        URI location = settings.backup().snapshots().location().orElseThrow();
+        try (SnapshotStore store = SnapshotStoreFactory.open(location, settings, aws.region(), aws.system())) {
+            return store.whyOpen();
+        }
     }
 
     @Override

@@ -1,8 +1,10 @@
 package io.etcdaws.node.takeover;
 
-import io.etcdaws.model.ClusterTag;
+import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.model.PeerState;
+import io.etcdaws.model.RecordChange;
 import io.etcdaws.model.etcd.HostAddress;
+import io.etcdaws.model.read.ReadResult;
 import io.etcdaws.node.rules.setup.SetupOptions;
 import io.etcdaws.node.rules.takeover.TakeOverPreflight;
 import io.etcdaws.platform.cli.CommandSession;
@@ -24,7 +26,10 @@ public interface TakeOverCluster {
     /** Asks both ports, and needs no AWS. */
     PeerState probe(HostAddress address);
 
-    void tag(String group, ClusterTag tag);
+    void write(String group, RecordChange change);
+
+    /** See {@link SnapshotStore#whyOpen}. The settings must name a location. */
+    ReadResult<String> whyBackupIsOpen() throws IOException;
 
     /** Tries once to take the membership lock, which expires by itself. Returns its other holder, if it has one. */
     Optional<String> lock(Duration time) throws IOException;

@@ -2,6 +2,7 @@ package io.etcdaws.node.takeover;
 
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.PasswordRedactor;
+import io.etcdaws.model.RecordChange;
 import io.etcdaws.node.Machine.Access;
 import io.etcdaws.node.ProgramRunner;
 import io.etcdaws.node.certificates.KeyCopier;
@@ -46,7 +47,7 @@ record TakeOverSteps(SetupHost host, TakeOverPlan plan, UnitSwitch unit) {
             ClusterTag tag = ClusterTag.of(preflight.own().cluster());
             changes.add(new SetupStep(
                     "tag the group " + preflight.group().name() + " with cluster " + tag,
-                    _ -> plan.cluster().tag(preflight.group().name(), tag)));
+                    _ -> plan.cluster().write(preflight.group().name(), RecordChange.of(tag))));
         }
         plan.files().forEach(file -> changes.add(writing(file)));
         List<String> originals = plan.setup().changes().copies();

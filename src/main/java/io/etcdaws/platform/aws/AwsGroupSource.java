@@ -56,6 +56,10 @@ public final class AwsGroupSource implements GroupSource {
         transport.minimalCompletionStage().thenAccept(SdkTransport::close);
     }
 
+    public AwsVolumes volumes() {
+        return new AwsVolumes(ec2);
+    }
+
     /** The actions on the group, which share this source's connections. */
     public AwsGroupActions actions() {
         return new AwsGroupActions(autoScaling, settings);

@@ -19,6 +19,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 
 /** Reads and copies the files that etcd starts from. It never changes them. */
 public final class DataFiles {
@@ -70,6 +71,16 @@ public final class DataFiles {
     /** Returns the id of the EBS volume with the write-ahead log, or empty if the machine does not tell it. */
     public Optional<String> volume() throws IOException {
         return EbsVolumeFinder.of(nearestTo(log));
+    }
+
+    /** Returns the ids of the EBS volumes with the log and the database, or empty unless the machine tells both. */
+    public Optional<Set<String>> volumes() {
+        try {
+            Optional<String> ofDatabase = Files.exists(database()) ? EbsVolumeFinder.of(database()) : Optional.empty();
+            return volume().flatMap(ofLog -> ofDatabase.map(other -> Set.copyOf(List.of(ofLog, other))));
+        } catch (IOException _) {
+            return Optional.empty();
+        }
     }
 
     /** The index of the last entry in the write-ahead log. */

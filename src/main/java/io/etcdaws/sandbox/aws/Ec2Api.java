@@ -8,11 +8,15 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
+import java.util.stream.Collectors;
 
 /** The EC2 API, version 2016-11-15, as far as etcd-aws and the service discovery of Prometheus need it. */
 record Ec2Api(EmulatedGroup emulatedGroup) {
     private static final String NAMESPACE = "http://ec2.amazonaws.com/doc/2016-11-15/";
+    private static final String DEVICE = "/dev/xvdf";
     private static final String ITEM = "item";
     private static final String GROUP_TAG = "aws:autoscaling:groupName";
     private static final DateTimeFormatter REASON = DateTimeFormatter.ofPattern(
@@ -20,13 +24,63 @@ record Ec2Api(EmulatedGroup emulatedGroup) {
             .withZone(ZoneOffset.UTC);
 
     String answer(AwsQueryRequest query) {
-        if (!query.action().equals("DescribeInstances")) {
-            throw new AwsErrorException("InvalidAction", "The sandbox's EC2 has no action '" + query.action() + "'.");
-        }
-        String reservations =
+        String content = switch (query.action()) {
+            case "DescribeInstances" ->
                 list("reservationSet", ITEM, found(query), it -> element("instancesSet", element(ITEM, instance(it))));
-        return "<DescribeInstancesResponse xmlns=\"" + NAMESPACE + "\">" + text("requestId", UUID.randomUUID())
-                + reservations + "</DescribeInstancesResponse>";
+            case "DescribeVolumes" -> list("volumeSet", ITEM, leftVolumes(query), Ec2Api::leftVolume);
+            case "ModifyInstanceAttribute" -> modify(query);
+            default ->
+                throw new AwsErrorException(
+                        "InvalidAction", "The sandbox's EC2 has no action '" + query.action() + "'.");
+        };
+        String root = query.action() + "Response";
+        return "<" + root + " xmlns=\"" + NAMESPACE + "\">" + text("requestId", UUID.randomUUID()) + content + "</"
+                + root + ">";
+    }
+
+    private String modify(AwsQueryRequest query) {
+        if (query.find("DryRun").equals(Optional.of("true"))) {
+            throw new AwsErrorException(
+                    412, "DryRunOperation", "Request would have succeeded, but DryRun flag is set.");
+        }
+        EmulatedInstance instance = known(query.required("InstanceId"));
+        if (instance.over()
+                || !query.required("BlockDeviceMapping.1.DeviceName").equals(DEVICE)) {
+            throw new AwsErrorException("InvalidInstanceAttributeValue", "No device is currently mapped at that name");
+        }
+        if (Boolean.parseBoolean(query.required("BlockDeviceMapping.1.Ebs.DeleteOnTermination"))) {
+            emulatedGroup.keepingVolume.remove(instance.id());
+        } else {
+            emulatedGroup.keepingVolume.add(instance.id());
+        }
+        return text("return", true);
+    }
+
+    /** Returns the instances that have left their volume. A request must ask for just those. */
+    private List<EmulatedInstance> leftVolumes(AwsQueryRequest query) {
+        Map<String, List<String>> filters = query.structures("Filter").stream()
+                .collect(Collectors.toMap(it -> it.required("Name"), it -> it.texts("Value")));
+        if (!filters.equals(
+                Map.of("status", List.of("available"), "tag:etcd-aws:cluster", List.of(emulatedGroup.group())))) {
+            throw new AwsErrorException(
+                    "InvalidParameterValue", "The sandbox lists only the available volumes of its group");
+        }
+        return emulatedGroup.instances().stream()
+                .filter(it -> it.over() && emulatedGroup.keepingVolume.contains(it.id()))
+                .toList();
+    }
+
+    private static String leftVolume(EmulatedInstance of) {
+        return text("volumeId", of.volume())
+                + text("availabilityZone", of.zone())
+                + text("status", "available")
+                + text("createTime", of.launchedAt().truncatedTo(ChronoUnit.SECONDS));
+    }
+
+    private String mapping(EmulatedInstance of) {
+        String ebs = text("volumeId", of.volume())
+                + text("deleteOnTermination", !emulatedGroup.keepingVolume.contains(of.id()));
+        return element("blockDeviceMapping", element(ITEM, text("deviceName", DEVICE), element("ebs", ebs)));
     }
 
     static String error(AwsErrorException awsErrorException) {
@@ -89,7 +143,9 @@ record Ec2Api(EmulatedGroup emulatedGroup) {
                 + text("reason", instance.endedAt().map(REASON::format).orElse(""))
                 + text("launchTime", instance.launchedAt().truncatedTo(ChronoUnit.SECONDS))
                 + element("placement", text("availabilityZone", instance.zone()))
-                + (instance.over() ? "" : text("vpcId", "vpc-00000001") + text("subnetId", "subnet-00000001"))
+                + (instance.over()
+                        ? ""
+                        : text("vpcId", "vpc-00000001") + text("subnetId", "subnet-00000001") + mapping(instance))
                 + (instance.inGroup() ? groupTag() : "")
                 + privateIpv4(instance)
                 + (hasIpv6(instance) ? element("networkInterfaceSet", element(ITEM, ipv6Interface(instance))) : "");

@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 
 /**
@@ -49,6 +50,9 @@ public class EmulatedGroup {
     final InstantSource clock;
     private final List<EmulatedInstance> instances = new ArrayList<>();
     private final Map<String, String> tags = new TreeMap<>();
+
+    /** The instances whose volume outlives them. Each instance has one. */
+    final Set<String> keepingVolume = ConcurrentHashMap.newKeySet();
 
     // Only tests change the following settings.
     boolean launchSuspended;

@@ -46,6 +46,10 @@ public record EmulatedInstance(
         return String.format("i-%08x", number);
     }
 
+    public String volume() {
+        return String.format("vol-%08x", number);
+    }
+
     /** Returns the text with the short names of the nodes in place of their instance ids. */
     public static String withNodeNames(String text) {
         return ID.matcher(text).replaceAll(id -> "node " + Long.parseLong(id.group(1), 16));

@@ -577,7 +577,8 @@ class HealthChecksTest {
 
     private Diagnosis upgrade(Scene scene, HealthCheckInput.Upgrade upgrade) {
         return Diagnosis.of(input(scene)
-                .with(new HealthCheckInput.DoctorFacts(Optional.empty(), Optional.empty(), Optional.of(upgrade))));
+                .with(new HealthCheckInput.DoctorFacts(
+                        Optional.empty(), Optional.empty(), Optional.of(upgrade), Optional.empty(), Optional.empty())));
     }
 
     @ParameterizedTest

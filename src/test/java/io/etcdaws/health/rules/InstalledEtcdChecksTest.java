@@ -27,6 +27,8 @@ class InstalledEtcdChecksTest {
         HealthCheckInput.DoctorFacts doctor = new HealthCheckInput.DoctorFacts(
                 Optional.of(new HealthCheckInput.InstalledEtcd("/usr/bin/etcd", version, missingTool)),
                 Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
                 Optional.empty());
         return Diagnoses.on(
                         HealthCheckName.VERSIONS,

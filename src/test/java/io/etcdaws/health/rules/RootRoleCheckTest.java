@@ -26,7 +26,8 @@ class RootRoleCheckTest {
     }
 
     private static Finding onPermissions(Failure failure) {
-        DoctorFacts doctor = new DoctorFacts(Optional.empty(), Optional.empty(), Optional.empty());
+        DoctorFacts doctor = new DoctorFacts(
+                Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
         return Diagnoses.on(
                         HealthCheckName.PERMISSIONS,
                         Diagnosis.of(with("d voter").with(failure).with(doctor)))

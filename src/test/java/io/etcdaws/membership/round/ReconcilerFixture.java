@@ -203,6 +203,8 @@ abstract class ReconcilerFixture {
                 EarlierBackupSource.UNUSED);
     }
 
+    final FakeDataVolumes volumes = new FakeDataVolumes();
+
     Actuators actuators() {
         return new Actuators(
                 playedBy(writer),
@@ -212,6 +214,7 @@ abstract class ReconcilerFixture {
                 _ -> CompletableFuture.completedFuture(null),
                 comparer,
                 groupActions,
+                volumes,
                 snapshots);
     }
 

@@ -24,8 +24,8 @@ class IamPolicyCommandTest {
 
     @ParameterizedTest
     @CsvSource({
-        "'', SeeTheGroup SeeTheHooks CompleteHooks TagTheGroup",
-        "--without tag, SeeTheGroup SeeTheHooks CompleteHooks",
+        "'', SeeTheGroup SeeTheHooks CompleteHooks SeeLeftVolumes KeepTheVolume TagTheGroup",
+        "--without tag, SeeTheGroup SeeTheHooks CompleteHooks SeeLeftVolumes KeepTheVolume",
         "--without hooks member --output json, SeeTheGroup TagTheGroup",
         "--without hooks --without tag, SeeTheGroup",
         "once, SeeTheGroup TagTheGroup",

@@ -40,6 +40,15 @@ public final class ControlledGroup extends EmulatedGroup {
     }
 
     /** Adds or removes both lifecycle hooks. */
+    public boolean keepsVolumeOf(String instance) {
+        return keepingVolume.contains(instance);
+    }
+
+    /** As a launch template or an operator does. */
+    public void keepVolumeOf(String instance) {
+        keepingVolume.add(instance);
+    }
+
     public synchronized void setHooks(boolean present) {
         hooks = present;
     }

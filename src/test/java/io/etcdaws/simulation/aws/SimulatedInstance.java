@@ -84,6 +84,9 @@ public final class SimulatedInstance {
     /** Whether AWS has refused the tag that says that it begins to form a cluster. */
     public boolean isUnrecordedFounder;
 
+    /** Whether its data volume outlives it. */
+    public boolean keepsVolume;
+
     /** What goes wrong when the program reads on this machine. */
     public final Set<LocalReadFault> readFaults = new HashSet<>();
 

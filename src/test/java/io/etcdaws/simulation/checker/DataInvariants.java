@@ -185,6 +185,8 @@ public record DataInvariants(Simulation world) {
         /** When the last such period began on each machine. */
         private final Map<SimulatedInstance, Long> couldExtendFrom = new HashMap<>();
 
+        private final Set<SimulatedInstance> everKept = new HashSet<>();
+
         private final Set<ClusterId> served = new HashSet<>();
 
         /** Also if every disk that knew it is lost. */
@@ -225,6 +227,7 @@ public record DataInvariants(Simulation world) {
 
         @Override
         public void tick() {
+            world.aws.machines().stream().filter(it -> it.keepsVolume).forEach(everKept::add);
             long since = world.time.now() - ENOUGH_TO_EXTEND;
             if (world.calls.awsIsAccurate() && !world.calls.awsFailedSince(since)) {
                 world.aws.machines().stream()
@@ -246,8 +249,9 @@ public record DataInvariants(Simulation world) {
             checkHook(
                     machine,
                     "expires",
-                    () -> world.excuses(
-                            Excuse.HOOK_NOT_EXTENDED, !couldExtendWithin(HookModel.TERMINATE_TIMEOUT, machine)));
+                    () -> !couldExtendWithin(HookModel.TERMINATE_TIMEOUT, machine)
+                            && (machine.keepsVolume
+                                    || world.excuses(Excuse.VOLUME_NEVER_KEPT, !everKept.contains(machine))));
         }
 
         private boolean couldExtendWithin(long millis, SimulatedInstance machine) {

@@ -121,10 +121,10 @@ public enum Excuse {
      */
     UNTAGGED_DAMAGE,
     /**
-     * The program was down, or got no correct answer from AWS or the instance metadata, for nearly the whole timeout of the
-     * terminate hook. The instance then ends with data that the cluster may need. See "What can cost data".
+     * The program has never seen its member vote while AWS answered, so it has not kept the data volume. It was then down for nearly the whole
+     * timeout of the terminate hook. See "What can cost data".
      */
-    HOOK_NOT_EXTENDED,
+    VOLUME_NEVER_KEPT,
     /** The capacity was raised again during a shutdown. See "Shutdowns". */
     SHUTDOWN_CALLED_OFF,
     /** During the shutdown, the tag named a restore or another cluster, so the last snapshot may be missing. See "Shutdowns". */

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @ExtendWith(QuietLog.class)
 @Tag("thorough")
@@ -66,14 +66,18 @@ final class ExcuseTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"240, false", "320, true"})
-    void aHookMayOnlyExpireIfTheProgramIsDownForItsWholeTimeout(int secondsDown, boolean excused) {
+    @ValueSource(ints = {240, 320})
+    void aHookThatExpiresWhileTheProgramIsDownCostsNoDataBecauseTheVolumeStays(int secondsDown) {
         List<String> lines = KeptSchedule.of(1, 1, EtcdModel.Version.V3_5, 360_000, Plan.Option.HOOKS)
                 .at(30_000, Step.Kind.CRASH, 0, secondsDown)
                 .at(30_001, Step.Kind.RETIRE, 0, 1)
                 .assertAlwaysReaches(1, "RETIRE", "i-00000001 +ends: SHUTTING_DOWN");
 
-        assertEquals(excused, lines.stream().anyMatch(it -> it.endsWith("EXCUSED HOOK_NOT_EXTENDED")));
+        assertEquals(
+                List.of(),
+                lines.stream()
+                        .filter(it -> it.endsWith("EXCUSED VOLUME_NEVER_KEPT"))
+                        .toList());
     }
 
     /** One instance is terminated without a notice. */

@@ -1,5 +1,6 @@
 package io.etcdaws.simulation.program;
 
+import io.etcdaws.membership.round.ports.DataVolumes;
 import io.etcdaws.model.RecordChange;
 import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.aws.Instance;
@@ -33,7 +34,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Connects one copy of the program to AWS. Answers may be late, stale, partial or missing. */
-record AwsPort(Simulation world, Program program) implements GroupSource, GroupActions, InstanceMetadata {
+record AwsPort(Simulation world, Program program) implements GroupSource, GroupActions, DataVolumes, InstanceMetadata {
     private static final String DESCRIBE = "autoscaling:DescribeAutoScalingGroups";
 
     @Override
@@ -126,7 +127,7 @@ record AwsPort(Simulation world, Program program) implements GroupSource, GroupA
         return switch (change.part()) {
             case CLUSTER -> writeTag(node, change.value());
             case FOUNDERS, MARK -> writeAtOnce(change);
-            case AGREEMENT, BACKUP, PAUSE, PAUSE_SEEN ->
+            case AGREEMENT, CLOSED, BACKUP, PAUSE, PAUSE_SEEN ->
                 act(() -> {
                     world.aws.write(program.machine, change);
                     return change.value();
@@ -180,6 +181,28 @@ record AwsPort(Simulation world, Program program) implements GroupSource, GroupA
     @Override
     public CompletionStage<Boolean> hasTerminateHook(LocalNode node, String group) {
         return call("autoscaling:DescribeLifecycleHooks", () -> world.plan.has(Option.HOOKS), true);
+    }
+
+    /** Takes no time, and fails while AWS has lately failed. */
+    @Override
+    public CompletionStage<?> keep(LocalNode node, String group) {
+        return changeVolume(world.plan.has(Option.HOOKS));
+    }
+
+    @Override
+    public CompletionStage<?> release(LocalNode node) {
+        if (program.machine.keepsVolume && program.alive()) {
+            world.each(invariant -> invariant.released(program));
+        }
+        return changeVolume(false);
+    }
+
+    private CompletionStage<?> changeVolume(boolean keeps) {
+        if (!program.alive() || world.calls.awsFailedSince(world.time.now())) {
+            return CompletableFuture.failedFuture(AwsFailures.passing("ec2:ModifyInstanceAttribute"));
+        }
+        program.machine.keepsVolume = keeps;
+        return CompletableFuture.completedFuture(keeps);
     }
 
     private CompletionStage<String> act(Supplier<String> action) {

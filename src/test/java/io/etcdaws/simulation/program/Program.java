@@ -259,6 +259,7 @@ public final class Program {
                 etcd::appendToLog,
                 Optional.of(this::compare),
                 aws,
+                aws,
                 jobPorts.lastSnapshots());
     }
 

@@ -84,9 +84,14 @@ public final class PresentJson {
         HealthChecks.Facts facts = Specimens.of(HealthChecks.Facts.class).getFirst();
         HealthCheckInput.Upgrade upgrade = new HealthCheckInput.Upgrade(
                 new EtcdVersion(3, 6), Set.of(), false, EtcdUpgradeChecks.Log.WITHOUT_V2_REQUESTS);
-        List<Diagnosis> diagnoses = new ArrayList<>(List.of(Diagnosis.of(new HealthCheckInput(
-                        seen, Defaults.POLICY.build(), facts)
-                .with(new HealthCheckInput.DoctorFacts(Optional.empty(), Optional.empty(), Optional.of(upgrade))))));
+        List<Diagnosis> diagnoses =
+                new ArrayList<>(List.of(Diagnosis.of(new HealthCheckInput(seen, Defaults.POLICY.build(), facts)
+                        .with(new HealthCheckInput.DoctorFacts(
+                                Optional.empty(),
+                                Optional.empty(),
+                                Optional.of(upgrade),
+                                Optional.empty(),
+                                Optional.empty())))));
         for (ExitCode code : ExitCode.values()) {
             diagnoses.add(DoctorCommand.failed(new CommandFailedException(code, Specimens.TEXT)));
         }

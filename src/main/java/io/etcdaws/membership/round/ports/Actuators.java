@@ -34,6 +34,7 @@ public record Actuators(
         Function<EtcdEndpoint, CompletionStage<Void>> appendToLog,
         Optional<BiFunction<Observation, ClusterView, MemberDataComparison>> comparer,
         GroupActions group,
+        DataVolumes volumes,
         Optional<SnapshotSaver> snapshots) {
 
     /** Saves a last snapshot of this node's member, and describes it for people. */

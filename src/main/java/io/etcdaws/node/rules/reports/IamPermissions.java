@@ -23,6 +23,12 @@ public record IamPermissions(String partition, String region, String account, St
                     groupArn(),
                     "autoscaling:CompleteLifecycleAction",
                     "autoscaling:RecordLifecycleActionHeartbeat"));
+            statements.add(allow("SeeLeftVolumes", ALL, "ec2:DescribeVolumes"));
+            // Only AWS can set that tag. A request changes one attribute, and AWS's documents spell its name in both
+            // cases.
+            statements.add(allow("KeepTheVolume", arn("ec2", "instance/*"), "ec2:ModifyInstanceAttribute")
+                    .onlyIf("StringLike", "aws:ResourceTag/aws:autoscaling:groupName", group)
+                    .onlyIf("StringEqualsIgnoreCase", "ec2:Attribute", "blockDeviceMapping"));
         }
         if (tagsGroup) {
             statements.add(tag(
@@ -87,8 +93,13 @@ public record IamPermissions(String partition, String region, String account, St
         String bucket = s3 + path.split("/", 2)[0];
         String files = s3 + path + "/*";
         List<IamStatement> statements = new ArrayList<>();
-        statements.add(
-                allow("ListSnapshots", bucket, "s3:ListBucket", "s3:ListBucketVersions", "s3:GetBucketVersioning"));
+        statements.add(allow(
+                "ListSnapshots",
+                bucket,
+                "s3:ListBucket",
+                "s3:ListBucketVersions",
+                "s3:GetBucketVersioning",
+                "s3:GetEncryptionConfiguration"));
         statements.add(allow(
                 "KeepSnapshots",
                 files,

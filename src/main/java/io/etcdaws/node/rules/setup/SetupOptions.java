@@ -280,6 +280,13 @@ public final class SetupOptions {
                 .filter(value -> !value.isEmpty());
     }
 
+    /** Adds a setting that these options do not {@linkplain #mentions mention}. It is stored like one of {@code --set}. */
+    public void setDefault(String key, String value) {
+        if (!mentions(key)) {
+            settings.put(key, value);
+        }
+    }
+
     /** Whether these options give a setting a value, or remove it with an empty one. */
     public boolean mentions(String key) {
         return settings.containsKey(key) || emptied.contains(key);

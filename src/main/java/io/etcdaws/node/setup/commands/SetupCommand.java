@@ -1,6 +1,8 @@
 package io.etcdaws.node.setup.commands;
 
+import io.etcdaws.node.rules.setup.ClosedDefaultsRules;
 import io.etcdaws.node.rules.setup.EtcdRestartKind;
+import io.etcdaws.node.rules.setup.MetadataGuard;
 import io.etcdaws.node.rules.setup.SetupOptions;
 import io.etcdaws.node.setup.SetupHost;
 import io.etcdaws.node.setup.SetupOptionsReader;
@@ -79,12 +81,19 @@ public record SetupCommand(SetupHost.Opener hosts, TakeOverCluster.Opener cluste
 
     private Plan planOf(SetupRun run, CommandSession session) throws CommandFailedException, UsageException {
         Plan plan = new Plan(run, run.plan());
-        if (SetupArguments.in(session.invocation()).contains(List.of(SetupOptionsReader.AGAIN))) {
-            return plan; // The last run has chosen.
+        // With --again, the last run has chosen.
+        boolean chooses = !SetupArguments.in(session.invocation()).contains(List.of(SetupOptionsReader.AGAIN));
+        boolean waited = chooses
+                && run.attempt(() -> new TlsChoiceCheck(run.host(), run.options(), clusters).requireChoice(session));
+        boolean closesRole = run.attempt(() -> {
+            ClosedDefaults defaults = new ClosedDefaults(run, session, clusters);
+            defaults.requireClosedBucket();
+            return chooses && defaults.closesRole();
+        });
+        if (closesRole) {
+            run.options().setDefault(MetadataGuard.SETTING, ClosedDefaultsRules.ROLE_USERS);
         }
-        boolean waited =
-                run.attempt(() -> new TlsChoiceCheck(run.host(), run.options(), clusters).requireChoice(session));
-        return waited ? new Plan(run, run.plan()) : plan; // A disk that was blank may have data by now.
+        return waited || closesRole ? new Plan(run, run.plan()) : plan; // A disk that was blank may have data by now.
     }
 
     @Override

@@ -50,7 +50,8 @@ class MemberDataComparisonTest {
     void doctorNamesTheMemberAndPassesOnlyIfAllWereCompared(String hashes, boolean holds, String finding) {
         Diagnosis diagnosis = Diagnosis.of(Diagnoses.input(Scene.running("a", "a leader", "b voter", "c voter"))
                 .with(Comparisons.of(hashes))
-                .with(new HealthCheckInput.DoctorFacts(Optional.empty(), Optional.empty(), Optional.empty())));
+                .with(new HealthCheckInput.DoctorFacts(
+                        Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty())));
 
         assertEquals(holds, diagnosis.passed().containsKey(HealthCheckName.SAME_DATA));
         assertTrue(Diagnoses.textOf(HealthCheckName.SAME_DATA, diagnosis).startsWith(finding), diagnosis::toString);

@@ -2,6 +2,7 @@ package io.etcdaws.node.setup.commands;
 
 import io.etcdaws.model.ClusterTag;
 import io.etcdaws.model.PeerState;
+import io.etcdaws.model.RecordChange;
 import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.InstanceId;
@@ -13,6 +14,7 @@ import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
 import io.etcdaws.model.etcd.PeerUrl;
+import io.etcdaws.model.read.ReadResult;
 import io.etcdaws.node.ProgramRunner;
 import io.etcdaws.node.rules.setup.NodePaths;
 import io.etcdaws.node.rules.setup.SystemdUnits;
@@ -220,9 +222,14 @@ final class ForeignMember implements TakeOverCluster {
     }
 
     @Override
-    public void tag(String group, ClusterTag written) {
-        host.calls.add("aws tag " + written);
-        tag = Optional.of(written);
+    public void write(String group, RecordChange change) {
+        host.calls.add("aws tag " + change.value());
+        tag = Optional.of(ClusterTag.parse(change.value()));
+    }
+
+    @Override
+    public ReadResult<String> whyBackupIsOpen() {
+        return new ReadResult.Absent<>();
     }
 
     @Override

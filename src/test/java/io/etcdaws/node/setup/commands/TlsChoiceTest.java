@@ -47,9 +47,9 @@ class TlsChoiceTest extends FreshMachineTest {
                 "--role proxy --group etcd --forwarder none"
             })
     void aChoiceNeedsNoAnswerOfAwsAndLastsForLaterRuns(String options) throws IOException {
+        group.failures.add(AwsCallException.of(AwsCallException.Kind.DENIED, "it was denied"));
         setup.succeeds(options);
         setup.succeeds("--again --ec2-clock");
-        assertEquals(0, group.surveys);
         assertFalse(setup.host.read(StoredSetupOptions.FILE).contains("--no-tls"), "an earlier release reads them");
     }
 
@@ -92,7 +92,7 @@ class TlsChoiceTest extends FreshMachineTest {
 
         String said = setup.succeeds("");
 
-        assertEquals(1003, group.surveys);
+        assertEquals(List.of(), List.copyOf(group.failures));
         assertEquals(
                 3, said.lines().filter(it -> it.contains("Waiting, because")).count(), said);
     }

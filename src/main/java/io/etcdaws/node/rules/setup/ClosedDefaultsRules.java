@@ -1,0 +1,44 @@
+package io.etcdaws.node.rules.setup;
+
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Decides what {@code setup} closes without being told to. A new cluster is closed, and each replacement gets what its cluster began with.
+ *
+ * @param installed the settings that this node has now
+ */
+public record ClosedDefaultsRules(SetupOptions options, Map<String, String> installed) {
+    public static final String ROLE_USERS = "root,etcd";
+    public static final String ENCRYPTION = "ETCD_AWS_SNAPSHOT_ENCRYPTION";
+
+    /** Applications on a proxy need the role. The options from a takeover repeat a member that had no guard. */
+    public boolean leavesRoleToDefault() {
+        return !options.isProxy() && !options.describesMember() && !options.mentions(MetadataGuard.SETTING);
+    }
+
+    public boolean wasRoleClosed() {
+        return ROLE_USERS.equals(installed.get(MetadataGuard.SETTING));
+    }
+
+    public static boolean closesRoleIn(TlsChoiceRules seen) {
+        return !seen.showsCluster() || seen.group().record().beganClosed();
+    }
+
+    /** The tag must not take the room that the cluster's own tags need. */
+    public static boolean recordsIn(TlsChoiceRules seen) {
+        return !seen.showsCluster()
+                && !seen.group().record().beganClosed()
+                && seen.group().record().room() > 0;
+    }
+
+    /** Returns the bucket that must not be open: one that this node does not use yet, unless the operator has chosen the encryption. */
+    public Optional<String> newBucket() {
+        return options.setting(SetupOptions.BACKUP_SETTING)
+                .filter(location -> location.regionMatches(true, 0, "s3://", 0, 5))
+                .filter(location -> !location.equals(installed.get(SetupOptions.BACKUP_SETTING)))
+                .filter(_ -> !options.isProxy()
+                        && options.starts()
+                        && options.setting(ENCRYPTION).isEmpty());
+    }
+}
