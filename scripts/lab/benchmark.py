@@ -191,7 +191,7 @@ def java_options(lab: Lab, options: argparse.Namespace) -> list[Row]:
     with ExitStack() as stack:
         programs = {
             option: stack.enter_context(lab.program(instances[0], launcher, port, **settings()))
-            for port, (option, launcher) in enumerate(launchers_without(lab, optimizations(lab, "periodic")).items(), 2400)
+            for port, (option, launcher) in enumerate(launchers_without(lab, optimizations(lab, "periodic|hashing|unprofiled|hottest")).items(), 2400)
         }
         programs[""].await_rounds(200, 600, 5)
         for option, program in programs.items():
@@ -274,7 +274,7 @@ def snapshot(lab: Lab, options: argparse.Namespace) -> list[Row]:
         "reference": (["sh", "-c", by_hand], {"PATH": path, "HOME": str(lab.work), **KEYS}),
         "program": ([str(LAUNCHER), "snapshot", "save"], lab.environment(node, **location)),
     }
-    for option, launcher in launchers_without(lab, options_of("snapshot")).items():
+    for option, launcher in launchers_without(lab, options_of("snapshot|hashing")).items():
         kinds[f"without {option}"] = ([str(launcher), "snapshot", "save"], kinds["program"][1])
     runs: dict[str, list[Run]] = {kind: [] for kind in kinds}
     writes: dict[str, list[float]] = {kind: [] for kind in kinds}

@@ -17,7 +17,7 @@ from benchmarks.etcd_client import ask
 from benchmarks.grpc_load import Client, Write, field
 from benchmarks.lab import Lab, Program
 from benchmarks.rows import Row
-from support import ETCD_OF_NEW_STACKS, wait_until
+from support import ETCD_OF_NEW_STACKS, LAUNCHER, wait_until
 
 KEYS, SECONDS = 3000, 30
 
@@ -70,10 +70,11 @@ def measure(lab: Lab, url: str, number: int) -> list[Row]:
         "ETCD_AWS_SNAPSHOT_LOCATION": f"s3://backups/{backup.prefix}", "ETCD_AWS_SNAPSHOT_ENDPOINT": url, "ETCD_AWS_SNAPSHOT_INTERVAL": quiet_interval(),
     }  # fmt: skip
     lab.forget_last_start()
-    with lab.program(node, **settings) as program, ThreadPoolExecutor() as background:  # type: ignore[arg-type]
+    with lab.program(node, LAUNCHER, 2378, **settings) as program, ThreadPoolExecutor() as background:
         wait_until(lambda: any(name.endswith(".drilled") for name in backup.names()), "the first snapshot and its drill are done")
         wait_until(lambda: "recording the changes" in (lab.work / "program.log").read_text(), "it records")
-        ours, theirs, saved = program.cpu(), etcd.cpu(), []
+        ours, theirs = program.cpu(), etcd.cpu()
+        saved: list[tuple[int, float]] = []
         writing = background.submit(Client(node["address"]).write, load.writes(), load.rate, SECONDS)
         end = time.perf_counter() + 4 * SECONDS
         while not saved or (time.perf_counter() < end and not (writing.done() and saved[-1][0] > len(writing.result()))):
@@ -95,4 +96,4 @@ def measure(lab: Lab, url: str, number: int) -> list[Row]:
 
 def keep_up(lab: Lab, _: argparse.Namespace) -> list[Row]:
     url = lab.bucket()
-    return [row for number in map(int, os.environ.get("LOADS", "0,1,2").split(",")) for row in measure(lab, url, number)]
+    return [row for number in range(len(LOADS)) for row in measure(lab, url, number)]

@@ -1,6 +1,7 @@
 package io.etcdaws.backup.changes;
 
 import io.etcdaws.backup.rules.ChangeFileTimeBounds;
+import io.etcdaws.backup.store.AdaptiveGzip;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.RevisionTimeEvidence;
 import io.etcdaws.platform.etcd.KeyChange;

@@ -71,6 +71,7 @@ public final class ChangeRecorder {
     private Duration behind = Duration.ZERO;
 
     private MonotonicTime revisionToldAt;
+    private MonotonicTime beganAt = MonotonicTime.LONG_AGO;
     private MonotonicTime nextSave = MonotonicTime.LONG_AGO;
     private MonotonicTime nextUserCheck = MonotonicTime.LONG_AGO;
     private MonotonicTime nextLossCheck = MonotonicTime.LONG_AGO;
@@ -159,7 +160,9 @@ public final class ChangeRecorder {
         MonotonicTime now = parts.clock().now();
         if (turn.differs()) {
             withdraw(turn);
-        } else if (recording.isEmpty() || now.isBefore(nextSave)) {
+        } else if (recording.isEmpty()
+                || (now.isBefore(nextSave)
+                        && (sealed.isPresent() || !recording.get().isFillingUp()))) {
             users.save();
         } else {
             nextSave = now.plus(parts.interval());
@@ -273,7 +276,11 @@ public final class ChangeRecorder {
         Optional<Exception> end = current.end();
         MonotonicTime now = parts.clock().now();
         progress = progress.reaching(current.changes(), now);
-        if (end.isEmpty() && !progress.hasStalled(revisionFirstSeenTimes.since(current.received()), now)) {
+        Duration unread = revisionFirstSeenTimes.since(current.received());
+        if (end.isEmpty() && !progress.hasStalled(unread, now)) {
+            if (ExtraSnapshotRules.hasFallenBehind(unread, beganAt.until(now))) {
+                closeDistance(current, member, turn);
+            }
             return;
         }
         save(current, member, turn);
@@ -293,6 +300,17 @@ public final class ChangeRecorder {
             }
         } else {
             log.debug("the watch has ended: {}", end.map(Exception::toString).orElse("it sends no changes"));
+        }
+    }
+
+    /** Asks for a snapshot. If the distance is too long to read, the next watch begins after that snapshot. */
+    private void closeDistance(WatchReader slow, ChangeSource member, RecorderElection turn) throws IOException {
+        if (!requests.isPending()) {
+            requests.add("the recording has fallen behind");
+        }
+        if (saved.isTooFarBehind(member.position())) {
+            save(slow, member, turn);
+            close();
         }
     }
 
@@ -339,7 +357,8 @@ public final class ChangeRecorder {
         times.watchBegins();
         confirm(member);
         progress = new WatchStallDetector(0, parts.clock().now());
-        nextSave = progress.at().plus(UNTIL_FIRST_SAVE);
+        beganAt = progress.at();
+        nextSave = beganAt.plus(UNTIL_FIRST_SAVE);
         if (!recordsHere) {
             log.info(
                     "recording the changes after revision {}{}",

@@ -54,6 +54,7 @@ final class WatchReader implements Closeable {
     private ChangeBatch batch;
 
     private volatile long received;
+    private volatile long untakenBytes;
     private volatile Optional<Exception> end = Optional.empty();
 
     private WatchReader(
@@ -123,6 +124,11 @@ final class WatchReader implements Closeable {
         return changes.get();
     }
 
+    /** Returns whether the changes should be saved before their time, because a whole interval of them might not fit. */
+    boolean isFillingUp() {
+        return untakenBytes > limits.diskBytes() / 8 + limits.memoryBytes();
+    }
+
     /** Returns why no more changes will come. */
     Optional<Exception> end() {
         return end;
@@ -139,6 +145,7 @@ final class WatchReader implements Closeable {
                 return Optional.empty();
             }
             batch = new ChangeBatch(history, taken.last(), limits);
+            untakenBytes = 0;
             return Optional.of(taken);
         } finally {
             lock.unlock();
@@ -218,6 +225,7 @@ final class WatchReader implements Closeable {
     private void endRevision() {
         batch.endRevision();
         received = batch.last();
+        untakenBytes = batch.bytes();
         lock.unlock();
     }
 

@@ -1,5 +1,7 @@
 package io.etcdaws.backup.rules;
 
+import java.time.Duration;
+
 /** Decides when a new snapshot is better than more recorded changes. */
 public final class ExtraSnapshotRules {
     /** Follows "because". */
@@ -16,11 +18,18 @@ public final class ExtraSnapshotRules {
 
     private static final long MOST_BYTES_TO_REPLAY = 256L * 1024 * 1024;
 
+    private static final Duration MOST_BEHIND = Duration.ofSeconds(30);
+
     private ExtraSnapshotRules() {}
 
     /** Whether reading so much history would slow the member down. */
     public static boolean isTooLongToCatchUp(long revisions, long bytes) {
         return revisions > MOST_TO_CATCH_UP || bytes > MOST_BYTES_TO_CATCH_UP;
+    }
+
+    /** Whether a watch that works is slower than the writes. A new one first gets the time to catch up. */
+    public static boolean hasFallenBehind(Duration oldestUnread, Duration watching) {
+        return oldestUnread.compareTo(MOST_BEHIND) > 0 && watching.compareTo(MOST_BEHIND) > 0;
     }
 
     /** Whether a watch gives up a history that proves larger than it was estimated. Its last answer costs etcd nothing more. */

@@ -2,6 +2,7 @@ package io.etcdaws.backup.snapshot;
 
 import io.etcdaws.backup.rules.SnapshotProvenance;
 import io.etcdaws.backup.snapshot.Snapshot.SnapshotMember;
+import io.etcdaws.backup.store.AdaptiveGzip;
 import io.etcdaws.backup.store.DirectoryStore;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.model.etcd.ClusterId;
@@ -10,6 +11,7 @@ import io.etcdaws.platform.datadir.DamagedSnapshotException;
 import io.etcdaws.platform.etcd.MemberSnapshot;
 import io.etcdaws.platform.os.Stopwatch;
 import io.etcdaws.platform.os.Threads;
+import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -21,8 +23,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.zip.Deflater;
-import java.util.zip.GZIPOutputStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,6 +33,8 @@ import org.slf4j.LoggerFactory;
  * therefore say "at least" until the data was read.
  */
 public final class SnapshotWriter {
+    private static final int BUFFER_BYTES = 128 * 1024;
+
     private static final int MOST_UPLOADS = 3;
     private static final Logger log = LoggerFactory.getLogger(SnapshotWriter.class);
 
@@ -230,25 +232,14 @@ public final class SnapshotWriter {
     }
 
     private static void compress(InputStream data, OutputStream to) throws IOException {
-        FastGzip compressed = new FastGzip(to);
+        AdaptiveGzip compressed = new AdaptiveGzip(to, BUFFER_BYTES);
         try {
-            data.transferTo(compressed);
+            OutputStream pieces = new BufferedOutputStream(compressed, BUFFER_BYTES);
+            data.transferTo(pieces);
+            pieces.flush();
             compressed.finish();
         } finally {
             compressed.freeMemory();
-        }
-    }
-
-    /** Compresses fast rather than well, because the machine also runs etcd. */
-    private static final class FastGzip extends GZIPOutputStream {
-        FastGzip(OutputStream to) throws IOException {
-            super(to, 128 * 1024);
-            def.setLevel(Deflater.BEST_SPEED);
-        }
-
-        /** Unlike {@link #close}, it neither completes the file after a failure, nor closes the store's stream. */
-        void freeMemory() {
-            def.end();
         }
     }
 }

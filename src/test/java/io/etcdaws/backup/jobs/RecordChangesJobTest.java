@@ -298,6 +298,30 @@ class RecordChangesJobTest {
         assertEquals(List.of(1L, last), cluster.snapshotRevisions());
     }
 
+    @ParameterizedTest
+    @CsvSource({"2000, false", "150000, true"})
+    void aSnapshotClosesTheDistanceOfAWatchThatIsTooSlow(int revisions, boolean leavesGap) throws IOException {
+        etcd.revisionsPerAnswer = 1;
+        cluster.start("a");
+        cluster.idle(1);
+        etcd.allowBytes(0);
+        long last = etcd.write(revisions);
+
+        for (int second = 1; second <= 45; second++) {
+            etcd.allowBytes(200);
+            cluster.idle(1);
+            assertTrue(second > 30 || cluster.snapshotRevisions().size() == 1);
+        }
+
+        assertEquals(last, cluster.snapshotRevisions().getLast());
+        assertEquals(
+                leavesGap,
+                cluster.snapshots
+                        .changesOf(Samples.CLUSTER)
+                        .lastAfter(0, ChangeFileName::gap)
+                        .isPresent());
+    }
+
     @Test
     void savesOneSnapshotWhenAReplayWouldBeSlowAndGoesOnRecording() throws IOException {
         cluster.start("a");

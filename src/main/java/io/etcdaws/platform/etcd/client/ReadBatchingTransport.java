@@ -2,6 +2,7 @@ package io.etcdaws.platform.etcd.client;
 
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.pekko.actor.ActorSystem;
 import org.apache.pekko.http.javadsl.ClientTransport;
 import org.apache.pekko.http.javadsl.OutgoingConnection;
@@ -20,11 +21,21 @@ final class ReadBatchingTransport extends ClientTransport {
     /** After a read of this size, more is probably waiting. */
     private static final int LARGE_BYTES = 64 * 1024;
 
+    /** etcd sends only a window of bytes, and then waits. A pause at the end of each window would limit the watch to 8 MB a second. */
+    private static final int FREE_READS_AFTER_LARGE_ONE = 16;
+
     @Override
     public Flow<ByteString, ByteString, CompletionStage<OutgoingConnection>> connectTo(
             String host, int port, ClientConnectionSettings settings, ActorSystem system) {
+        AtomicInteger free = new AtomicInteger();
         return ClientTransport.TCP()
                 .connectTo(host, port, settings, system)
-                .throttle(1, PAUSE, 1, read -> read.size() < LARGE_BYTES ? 1 : 0, ThrottleMode.shaping());
+                .throttle(1, PAUSE, 1, read -> pausesAfter(read, free) ? 1 : 0, ThrottleMode.shaping());
+    }
+
+    private static boolean pausesAfter(ByteString read, AtomicInteger free) {
+        return free.updateAndGet(
+                        left -> read.size() >= LARGE_BYTES ? FREE_READS_AFTER_LARGE_ONE : Math.max(0, left - 1))
+                == 0;
     }
 }

@@ -1,4 +1,4 @@
-package io.etcdaws.backup.changes;
+package io.etcdaws.backup.store;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
