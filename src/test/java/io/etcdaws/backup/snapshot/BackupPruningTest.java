@@ -8,10 +8,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.etcdaws.Samples;
 import io.etcdaws.backup.rules.ChangeFileName;
 import io.etcdaws.backup.rules.PrunedRevisions;
+import io.etcdaws.backup.rules.UsersFileName;
 import io.etcdaws.backup.store.MemoryStore;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.SnapshotId;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -22,6 +24,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 @Tag("thorough")
@@ -114,6 +117,29 @@ class BackupPruningTest {
                 .containsAll(LongStream.rangeClosed(8, 20)
                         .mapToObj(n -> new SnapshotId(NEW, hour(6 * n)))
                         .toList()));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 48", "48, 1", "90, 1"})
+    void keepsTheUsersSinceTheFirstSnapshotOfTheWindowAndAllIfOneDoesNotKnowItsUsers(int unknownAt, long firstKept)
+            throws IOException {
+        record(NEW, 1, 122);
+        UsersDirectory users = snapshots.changesOf(NEW).users();
+        for (int n = 1; n <= 122; n++) {
+            store.files.put(users.directory() + new UsersFileName(n, n, hour(n)), new byte[0]);
+            String known = n == unknownAt ? "{" : "{\"usersVersion\":" + n + ",";
+            store.files.computeIfPresent(
+                    "etcd/" + new SnapshotId(NEW, hour(n)) + ".json",
+                    (_, json) -> (known + new String(json, StandardCharsets.UTF_8).substring(1))
+                            .getBytes(StandardCharsets.UTF_8));
+        }
+
+        prune(Duration.ofHours(70), hour(122));
+
+        assertEquals(range(49, 122), revisions(NEW));
+        assertEquals(
+                range(firstKept, 122),
+                users.from(0).stream().map(UsersFileName::version).toList());
     }
 
     @Test
