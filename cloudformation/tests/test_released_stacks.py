@@ -103,7 +103,7 @@ def parameters_of_update(release: str, stack: Rendering) -> dict[str, Any]:
     kept = {name: value for name, value in stack.values.items() if name not in PSEUDO}
     if kept.get("CopyBucket") and not kept.get("CopyKmsKey"):  # the operator's step, without which a rule refuses the update
         kept["CopyKmsKey"] = KEY
-    if not kept.get("AlarmEmail") and any(name in kept for name in ("Alarms", "SourceBucket")):
+    if not kept.get("AlarmEmail") and any(name in kept for name in ("Alarms", "SourceBucket", "TemplatesUrl")):
         kept["AlarmEmail"] = "none"
     if release != "eee2aa00":
         return kept

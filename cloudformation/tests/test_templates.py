@@ -92,6 +92,7 @@ WITHOUT_RESOURCE = {
     "autoscaling:DescribeAutoScalingGroups",
     "autoscaling:DescribeLifecycleHooks",
     "ec2:DescribeInstances",
+    "ec2:DescribeVolumes",
     "cloudwatch:PutMetricData",  # restricted by a condition
     "ssm:UpdateInstanceInformation",  # supports instances, but their ids are not known in advance
     "ssmmessages:CreateControlChannel",
@@ -550,10 +551,11 @@ class TemplatesTest(unittest.TestCase):
     def test_theAlarmsNeedAnAddressATopicOrTheWordNone(self) -> None:
         topic = "arn:aws:sns:us-east-1:123456789012:topic"
         for name, without_alarms in (("etcd-peers", {"Alarms": "no"}), ("quickstart", {"Alarms": "no"}), ("backup-copy", {"SourceAccount": "210987654321"})):
-            self.assertRegex(" ".join(render(name).refusals()), "would notify nobody")
+            template, required = Template(name), {"TemplatesUrl": "https://example.com/t"}
+            self.assertRegex(" ".join(Rendering(template, required).refusals()), "would notify nobody")
             for choice in ({"AlarmEmail": "none"}, {"AlarmEmail": "a@example.com"}, {"AlarmTopicArn": topic}, without_alarms):
-                self.assertEqual([], render(name, **choice).refusals())
-            self.assertEqual({}, render(name, AlarmEmail="none").of_type("AWS::SNS::Subscription"))
+                self.assertEqual([], Rendering(template, required | choice).refusals())
+            self.assertEqual({}, Rendering(template, required | {"AlarmEmail": "none"}).of_type("AWS::SNS::Subscription"))
 
     def test_evenSizesAreRefused(self) -> None:
         self.assertEqual(["1", "3", "5", "7"], load("etcd-peers")["Parameters"]["ClusterSize"]["AllowedValues"])

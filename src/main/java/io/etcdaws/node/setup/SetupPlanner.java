@@ -95,6 +95,12 @@ public record SetupPlanner(SetupHost host, SetupOptions options, boolean takenOv
                     .requireAcceptedBy(
                             etcd.flatMap(EtcdRelease::newEtcd).orElse(host.path(RunningEtcd.installedPath(host))));
         }
+        return planWith(tls, etcd, dryRun);
+    }
+
+    /** Plans for a release of etcd that has been fetched, and for settings that have passed the checks. */
+    SetupPlan planWith(TlsMode tls, Optional<EtcdRelease> etcd, boolean dryRun)
+            throws IOException, CommandFailedException, UsageException {
         boolean hasEtcd = etcd.isPresent() || Files.isExecutable(host.path(NodePaths.ETCD));
         ProxySetup.Plan proxy = new ProxySetup(host, options).plan(hasEtcd, dryRun);
         UnitPlanner unitPlanner = new UnitPlanner(host, options, takenOver, hasEtcd);

@@ -104,6 +104,12 @@ public record SetupRun(SetupHost host, SetupOptions options, boolean reports, Li
         });
     }
 
+    /** Plans again, for the machine and the options as they are now. It fetches nothing, and repeats no warning. */
+    public SetupPlan revise(SetupPlan first) throws CommandFailedException, UsageException {
+        return attempt(() -> new SetupPlanner(host, options)
+                .planWith(first.tls(), first.software().etcd(), !reports));
+    }
+
     /** Makes the changes in turn, and goes back if one fails or is interrupted. Returns the changed files. */
     public List<String> apply(SetupPlan plan) throws IOException, CommandFailedException {
         SetupStepBuilder setupStepBuilder = new SetupStepBuilder(host, plan);

@@ -93,7 +93,8 @@ public record SetupCommand(SetupHost.Opener hosts, TakeOverCluster.Opener cluste
         if (closesRole) {
             run.options().setDefault(MetadataGuard.SETTING, ClosedDefaultsRules.ROLE_USERS);
         }
-        return waited || closesRole ? new Plan(run, run.plan()) : plan; // A disk that was blank may have data by now.
+        // After a wait, a disk that was blank may have data.
+        return waited || closesRole ? new Plan(run, run.revise(plan.steps())) : plan;
     }
 
     @Override

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.etcdaws.model.read.ReadResult;
 import io.etcdaws.node.StoredSetupOptions;
 import io.etcdaws.node.rules.setup.MetadataGuard;
+import io.etcdaws.node.setup.FakeHost;
 import io.etcdaws.platform.aws.AwsCallException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -71,6 +72,14 @@ class ClosedDefaultsTest extends FreshMachineTest {
         assertEquals(users, roleUsers());
         setup.succeeds(options);
         assertEquals(users, roleUsers());
+    }
+
+    @Test
+    void aNewClusterFetchesItsEtcdOnce() throws IOException {
+        setup.succeeds("--no-tls " + host.release("/etcd.tar.gz", FakeHost.program("amd", "etcd")));
+
+        assertEquals("root,etcd", roleUsers());
+        assertEquals(1, host.calls("tar -xzf").size());
     }
 
     @Test
