@@ -45,7 +45,10 @@ final class GivenFileReader {
                 return data.with(new Beside(Beside.What.FOREIGN_LOG, log.toString()));
             }
             WalTail tail = WalTail.of(database, log);
-            RestoreSource continued = tail.requests().isEmpty() ? data : data.withLog(log);
+            RestoreSource named = WalTail.clusterOf(log)
+                    .map(it -> data.with(new Beside(Beside.What.LOG_OF_CLUSTER, it.toString())))
+                    .orElse(data);
+            RestoreSource continued = tail.requests().isEmpty() ? named : named.withLog(log);
             return tail.end() == WalTail.End.WHOLE
                     ? continued
                     : continued.with(new Beside(Beside.What.BROKEN_LOG, log.toString()));

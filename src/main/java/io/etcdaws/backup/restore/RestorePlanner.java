@@ -2,6 +2,8 @@ package io.etcdaws.backup.restore;
 
 import io.etcdaws.backup.BackupInventoryBuilder;
 import io.etcdaws.backup.restore.ports.RestorePorts;
+import io.etcdaws.backup.restore.rules.DataDirectoryCopyRules;
+import io.etcdaws.backup.restore.rules.DataLoss;
 import io.etcdaws.backup.restore.rules.LaterRecording;
 import io.etcdaws.backup.restore.rules.RestoreCandidate;
 import io.etcdaws.backup.restore.rules.RestoreConsent;
@@ -88,6 +90,9 @@ record RestorePlanner(
         if (invocation.location().isPresent()) {
             lines.addAll(origin.lines(restored.version().revision()));
         }
+        List<DataLoss> ofCopy = behindBackup(group, restored, seen).stream().toList();
+        RestoreSourceLoader.requireConsent(ofCopy, restored, group.choice());
+        ofCopy.forEach(lines::add);
         lines.addAll(losses(group, restored, seen));
         return new RestorePlan.Begin(
                 lines.of(restored, origin.proof()), prepared.kept(), prepared.directory(), group.choice());
@@ -156,6 +161,23 @@ record RestorePlanner(
             hints.unproven("Cannot tell which recorded changes will be lost: " + FileErrors.describe(e));
         }
         return group.lines(restored.version().revision(), recorded).addAll(hints);
+    }
+
+    private static Optional<DataLoss> behindBackup(
+            RestoreSourceLoader group, RestoreCandidate restored, Observation seen)
+            throws IOException, CommandFailedException {
+        Optional<ClusterId> cluster =
+                DataDirectoryCopyRules.clusterIn(group.choice().inventory());
+        if (cluster.isEmpty() || group.backup().isEmpty()) {
+            return Optional.empty();
+        }
+        RestoreConsent consent = group.choice().intent().consent();
+        try {
+            return DataDirectoryCopyRules.behind(
+                    group.backup().get().endOf(cluster.get(), consent, Optional.of(seen)), restored, consent);
+        } catch (IOException e) {
+            return Optional.of(DataDirectoryCopyRules.unread(FileErrors.describe(e)));
+        }
     }
 
     private static Optional<String> earlierCluster(

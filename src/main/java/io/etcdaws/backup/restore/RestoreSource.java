@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Pairs data that can be restored with the way to read it.
@@ -26,7 +27,7 @@ import java.util.function.Supplier;
  * @param description the description of the snapshot, if it is a stored one
  * @param changes the recorded changes that are replayed after the snapshot is read
  * @param log the write-ahead log of a database whose etcd is stopped or has no quorum, if that log has later requests
- * @param beside what lies beside a file, and cannot be restored with it
+ * @param beside what lies beside a file, and shows that it may lack later writes
  */
 record RestoreSource(
         RestoreCandidate candidate,
@@ -34,7 +35,7 @@ record RestoreSource(
         Opener opener,
         Optional<FetchedChanges> changes,
         Optional<Path> log,
-        Optional<InventoryEntry.Beside> beside) {
+        List<InventoryEntry.Beside> beside) {
     /** Opens a snapshot in any form that {@link SnapshotFile} knows. */
     interface Opener {
         InputStream open() throws IOException, CommandFailedException;
@@ -47,7 +48,7 @@ record RestoreSource(
                 () -> snapshots.open(snapshot),
                 Optional.empty(),
                 Optional.empty(),
-                Optional.empty());
+                List.of());
     }
 
     /** Returns the source for a file. Its cluster is unknown, and so is its revision until the file is read. */
@@ -57,8 +58,7 @@ record RestoreSource(
     }
 
     static RestoreSource of(RestoreCandidate candidate, Opener opener) {
-        return new RestoreSource(
-                candidate, Optional.empty(), opener, Optional.empty(), Optional.empty(), Optional.empty());
+        return new RestoreSource(candidate, Optional.empty(), opener, Optional.empty(), Optional.empty(), List.of());
     }
 
     /** Returns the size of the database, or empty if it is not known before the data is read. */
@@ -93,7 +93,13 @@ record RestoreSource(
     }
 
     RestoreSource with(InventoryEntry.Beside found) {
-        return new RestoreSource(candidate, description, opener, changes, log, Optional.of(found));
+        return new RestoreSource(
+                candidate,
+                description,
+                opener,
+                changes,
+                log,
+                Stream.concat(beside.stream(), Stream.of(found)).toList());
     }
 
     RestoreSource as(RestoreCandidate other) {

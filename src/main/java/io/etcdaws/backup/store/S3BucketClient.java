@@ -97,7 +97,12 @@ final class S3BucketClient implements AutoCloseable {
     }
 
     boolean isOutsideAws() {
-        return endpoint.isPresent();
+        return endpoint.filter(S3BucketClient::isOutsideAws).isPresent();
+    }
+
+    /** An endpoint may also be one of AWS, such as that of a VPC. */
+    static boolean isOutsideAws(URI endpoint) {
+        return !String.valueOf(endpoint.getHost()).matches("(?i).*\\.amazonaws\\.com(\\.cn)?");
     }
 
     Optional<S3Encryption> encryption() {

@@ -6,11 +6,14 @@ import io.etcdaws.membership.rules.lifecycle.DataVolumeRules;
 import io.etcdaws.model.aws.AttachedVolume;
 import io.etcdaws.model.aws.LocalNode;
 import io.etcdaws.model.read.ReadResult;
+import io.etcdaws.platform.aws.AwsCallException;
 import io.etcdaws.platform.aws.AwsGroupSource;
 import io.etcdaws.platform.aws.BlockingAwsCall;
 import io.etcdaws.platform.config.Settings;
+import io.etcdaws.platform.os.Retry;
 import io.etcdaws.platform.os.Threads;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -25,6 +28,9 @@ import org.slf4j.LoggerFactory;
 public record EbsDataVolumes(Settings settings, AwsGroupSource aws) implements DataVolumes {
     private static final Logger log = LoggerFactory.getLogger(EbsDataVolumes.class);
 
+    /** No later round repeats a release, because the instance ends after it. */
+    private static final List<Duration> PAUSES = List.of(Duration.ofSeconds(1), Duration.ofSeconds(2));
+
     @Override
     public CompletionStage<?> keep(LocalNode node, String group) {
         return Threads.start("keep-volume", () -> keepNow(node, group)).result();
@@ -32,7 +38,14 @@ public record EbsDataVolumes(Settings settings, AwsGroupSource aws) implements D
 
     @Override
     public CompletionStage<?> release(LocalNode node) {
-        return Threads.start("release-volume", () -> releaseNow(node)).result();
+        return Threads.start(
+                        "release-volume",
+                        () -> Retry.after(PAUSES)
+                                .call(
+                                        () -> releaseNow(node),
+                                        e -> e instanceof AwsCallException why
+                                                && why.kind() == AwsCallException.Kind.UNREACHABLE))
+                .result();
     }
 
     private List<AttachedVolume> keepNow(LocalNode node, String group) throws IOException {

@@ -1,6 +1,7 @@
 package io.etcdaws.platform.datadir;
 
 import io.etcdaws.model.DataDirectory.Identity;
+import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.LogPosition;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
@@ -153,6 +154,10 @@ public record WalTail(List<Request> requests, End end, LogPosition last) {
             Optional<MemberId> owner = WalIdReader.readIdentity(log).map(Identity::member);
             return !members.isEmpty() && owner.isPresent() && !members.contains(owner.get());
         }
+    }
+
+    public static Optional<ClusterId> clusterOf(Path log) throws IOException {
+        return WalIdReader.readIdentity(log).map(Identity::cluster);
     }
 
     /** Returns the oldest file first. The name of a file ends with the index of its first entry. */

@@ -83,4 +83,16 @@ class OpenBucketTest {
             }
         }
     }
+
+    @ParameterizedTest
+    @CsvSource({
+        "https://s3.eu-west-1.amazonaws.com, false",
+        "https://bucket.vpce-1a2b.s3.us-east-1.vpce.amazonaws.com, false",
+        "https://s3.cn-north-1.amazonaws.com.cn, false",
+        "https://amazonaws.com.example.org, true",
+        "http://127.0.0.1:9000, true"
+    })
+    void anEndpointOfAwsIsJudged(URI endpoint, boolean isOutside) {
+        assertEquals(isOutside, S3BucketClient.isOutsideAws(endpoint));
+    }
 }

@@ -12,6 +12,7 @@ import io.etcdaws.it.LiveGroup;
 import io.etcdaws.it.Processes;
 import io.etcdaws.it.ProgramLogs;
 import io.etcdaws.it.RecordingTest;
+import io.etcdaws.it.RestoringTest;
 import io.etcdaws.it.Tools;
 import io.etcdaws.it.Tools.Etcd;
 import io.etcdaws.sandbox.aws.EmulatedOutage;
@@ -20,11 +21,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A voter's volume stays until its node releases it. */
 @Tag("volumes")
@@ -112,6 +116,27 @@ class KeptVolumeIT extends RecordingTest {
     }
 
     @Test
+    void aReleaseWithoutAnAnswerIsRepeated() {
+        LabGroup group = groupOf(1);
+        LiveGroup live = withHooks(group);
+        LabNode node = group.node(0);
+        awaitLogged(node, KEEPS);
+        AtomicBoolean hasFailed = new AtomicBoolean();
+        group.aws()
+                .failApis(action -> action.equals("ModifyInstanceAttribute") && !hasFailed.getAndSet(true)
+                        ? EmulatedOutage.NO_ANSWER
+                        : EmulatedOutage.NONE);
+
+        live.withoutInvariants();
+        group.cloud().setDesired(0);
+        live.retire(node);
+
+        Awaitility.await("the hook").until(() -> live.isReleased(node));
+        assertTrue(hasFailed.get());
+        assertFalse(group.cloud().keepsVolumeOf(node.id()));
+    }
+
+    @Test
     void aNodeThatNeverVotesKeepsNothing() {
         LabGroup group = groupOf(3);
         group.cloud().setHooks(true);
@@ -133,8 +158,9 @@ class KeptVolumeIT extends RecordingTest {
     }
 
     /** This etcd saves its database so seldom that only its log has the writes. */
-    @Test
-    void theVolumeOfAMemberWithoutEtcdAwsOutlivesTheGroupAndOneCommandRestoresIt() throws IOException {
+    @ParameterizedTest
+    @ValueSource(strings = {"true", "mv member/wal log"})
+    void theVolumeOfAMemberWithoutEtcdAwsOutlivesTheGroupAndOneCommandRestoresIt(String layout) {
         LabGroup group =
                 groupOf(1, Etcd.CURRENT, "--backend-batch-interval=10m").serving();
         group.cloud().setHooks(true);
@@ -144,34 +170,75 @@ class KeptVolumeIT extends RecordingTest {
         lost.etcdctl("defrag").succeeded();
         Processes.Running program = periodicMode(lost);
         awaitSaid(program, KEEPS);
+        awaitSaid(program, RECORDING);
+        RestoringTest.awaitTag(group);
         kill(program);
         IntStream.range(0, 20).forEach(key -> etcd.write("late" + key, "acknowledged"));
         Map<String, String> acknowledged = KeyClient.keysIn(etcd.all());
         lost.killEtcd();
-        Path image = directory.resolve("volume");
-        Processes.run("mkfs.ext4 -q -L etcd-data -d " + lost.dataDirectory() + " " + image + " 400M");
-        LabNode next = backedUp(loseAll(group));
+        LabNode next = backedUp(loseAllButTheVolume(group, lost, layout));
         assertTrue(group.cloud().keepsVolumeOf(lost.id()));
 
-        String device = Processes.shell("losetup --find --show " + image)
-                .succeeded()
-                .lines()
-                .toList()
-                .getLast();
-        try {
+        attached(device -> {
             assertEnds(2, "no disk of this instance shows the id", restoreVolume(next, "vol-0123456789abcdef0"));
             next.machine().boot();
             next.machine().supervise();
             assertSays(restoreVolume(next, device + " --yes").succeeded(), "of etcd's log");
             assertSays(Processes.shell("e2label " + device).succeeded(), "etcd-left");
+        });
+        assertEquals(acknowledged, KeyClient.keysIn(new KeyClient(next).all()));
+        assertEquals(
+                "data\nmine\n1777\n",
+                Processes.shell("cd " + directory + "/copies; ls; ls data; stat -c %a .")
+                        .succeeded());
+    }
+
+    @Test
+    void aVolumeThatIsOlderThanTheBackupNeedsConsent() throws IOException {
+        Recorded cluster = recorded(groupOf(1).serving());
+        LabNode node = cluster.group().node(0);
+        cluster.etcd().write("early", "in both");
+        Processes.run("cp -r " + node.dataDirectory() + " " + directory.resolve("old"));
+        long last = cluster.etcd().write("late", "in the backup");
+        awaitSaved(cluster.files(), last);
+        RestoringTest.awaitTag(cluster.group());
+        kill(cluster.program());
+        makeVolume(directory.resolve("old"));
+        LabNode next = backedUp(loseAll(cluster.group()));
+
+        attached(device -> {
+            Processes.Result refusal = restoreVolume(next, device + " --yes");
+            assertEnds(7, "has later changes, up to revision " + last, refusal);
+            next.machine().boot();
+            next.machine().supervise();
+            next.run(RestoringTest.adviceIn(refusal, "--yes")).succeeded();
+        });
+        assertEquals("in the backup\n", etcdctl(next, "get late --print-value-only"));
+    }
+
+    private LabNode loseAllButTheVolume(LabGroup group, LabNode lost, String layout) {
+        Processes.shell("cd " + lost.dataDirectory() + " && " + layout).succeeded();
+        makeVolume(lost.dataDirectory());
+        return loseAll(group);
+    }
+
+    private void makeVolume(Path content) {
+        Processes.run("mkfs.ext4 -q -L etcd-data -d " + content + " " + directory.resolve("volume") + " 400M");
+        Processes.shell("cd " + directory + " && mkdir -m 1777 copies && mkdir -p copies/data/mine")
+                .succeeded();
+    }
+
+    private void attached(Consumer<String> use) {
+        String device = Processes.shell("losetup --find --show " + directory.resolve("volume"))
+                .succeeded()
+                .lines()
+                .toList()
+                .getLast();
+        try {
+            use.accept(device);
         } finally {
             Processes.run("losetup --detach " + device);
         }
-        assertEquals(acknowledged, KeyClient.keysIn(new KeyClient(next).all()));
-        assertEquals(
-                List.of(),
-                List.of(Objects.requireNonNull(
-                        directory.resolve("copies").toFile().list())));
     }
 
     private Processes.Result restoreVolume(LabNode node, String arguments) {

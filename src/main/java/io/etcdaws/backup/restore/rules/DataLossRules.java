@@ -61,7 +61,7 @@ final class DataLossRules {
                         inventory.all(InventoryEntry.Hidden.class).map(it -> hidden(it, data)),
                         unexamined(),
                         otherLocations(),
-                        inventory.all(InventoryEntry.Beside.class).map(DataLossRules::beside),
+                        inventory.all(InventoryEntry.Beside.class).flatMap(it -> beside(it).stream()),
                         abandoned(data).or(() -> laterCluster(data)).stream(),
                         doubts(data),
                         laterSuspect(data).stream(),
@@ -219,24 +219,28 @@ final class DataLossRules {
                 inventory.all(InventoryEntry.Skipped.class).map(it -> DataLoss.unread(Need.NOTHING, it.why())));
     }
 
-    private static DataLoss beside(InventoryEntry.Beside found) {
+    private static Optional<DataLoss> beside(InventoryEntry.Beside found) {
         String log = "the member's last writes may be missing, because the log in " + found.detail();
         Fix copyAgain = Fix.of("to keep them, copy its whole data directory again, with no file packed");
         return switch (found.what()) {
-            case BROKEN_LOG -> DataLoss.unread(Need.CONFIRMATION, log + " is cut off, damaged or packed", copyAgain);
+            case BROKEN_LOG ->
+                Optional.of(DataLoss.unread(Need.CONFIRMATION, log + " is cut off, damaged or packed", copyAgain));
             case LOG_OF_PACKED_FILE ->
-                DataLoss.unread(
+                Optional.of(DataLoss.unread(
                         Need.CONFIRMATION,
                         log + " only applies to a plain file db",
-                        Fix.of("to keep them, unpack the files of the data directory, and name its member/snap/db"));
+                        Fix.of("to keep them, unpack the files of the data directory, and name its member/snap/db")));
             case FOREIGN_LOG ->
-                DataLoss.unread(Need.CONFIRMATION, log + " belongs to no member of this database's cluster", copyAgain);
+                Optional.of(DataLoss.unread(
+                        Need.CONFIRMATION, log + " belongs to no member of this database's cluster", copyAgain));
+            case LOG_OF_CLUSTER ->
+                Optional.empty(); // DataDirectoryCopyRules judges it, once the file's revision is known.
             case GARDENER_DELTAS ->
-                DataLoss.newer(
+                Optional.of(DataLoss.newer(
                         Need.CONFIRMATION,
                         "the delta snapshots beside this file have later changes, up to revision " + found.detail()
                                 + ". Only etcdbrctl restore can apply them",
-                        Fix.of("to keep them, run it, and name the data directory that it makes"));
+                        Fix.of("to keep them, run it, and name the data directory that it makes")));
         };
     }
 

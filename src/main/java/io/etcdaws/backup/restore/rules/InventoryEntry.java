@@ -166,6 +166,8 @@ public sealed interface InventoryEntry
             FOREIGN_LOG,
             /** The log in this directory is not applied, because the database has another name, such as {@code db.gz}. */
             LOG_OF_PACKED_FILE,
+            /** The log names this cluster, whose backup may have gone further. */
+            LOG_OF_CLUSTER,
             /** Gardener's delta snapshots lead to this revision. */
             GARDENER_DELTAS
         }

@@ -17,8 +17,9 @@ public record ClosedDefaultsRules(SetupOptions options, Map<String, String> inst
         return !options.isProxy() && !options.describesMember() && !options.mentions(MetadataGuard.SETTING);
     }
 
-    public boolean wasRoleClosed() {
-        return ROLE_USERS.equals(installed.get(MetadataGuard.SETTING));
+    /** A later run that does not mention the users keeps them. */
+    public Optional<String> installedRoleUsers() {
+        return Optional.ofNullable(installed.get(MetadataGuard.SETTING)).filter(users -> !users.isEmpty());
     }
 
     public static boolean closesRoleIn(TlsChoiceRules seen) {
@@ -32,13 +33,21 @@ public record ClosedDefaultsRules(SetupOptions options, Map<String, String> inst
                 && seen.group().record().room() > 0;
     }
 
-    /** Returns the bucket that must not be open: one that this node does not use yet, unless the operator has chosen the encryption. */
-    public Optional<String> newBucket() {
+    /**
+     * Returns the bucket that must not be open: one that this node does not use yet, unless the operator has chosen the encryption. An image has its
+     * settings before it uses them.
+     */
+    public Optional<String> newBucket(boolean hasMember) {
         return options.setting(SetupOptions.BACKUP_SETTING)
                 .filter(location -> location.regionMatches(true, 0, "s3://", 0, 5))
-                .filter(location -> !location.equals(installed.get(SetupOptions.BACKUP_SETTING)))
+                .filter(_ -> !hasMember || changesLocation())
                 .filter(_ -> !options.isProxy()
                         && options.starts()
                         && options.setting(ENCRYPTION).isEmpty());
+    }
+
+    public boolean changesLocation() {
+        return !options.setting(SetupOptions.BACKUP_SETTING)
+                .equals(Optional.ofNullable(installed.get(SetupOptions.BACKUP_SETTING)));
     }
 }

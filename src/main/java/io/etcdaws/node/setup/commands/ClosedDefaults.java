@@ -43,6 +43,7 @@ final class ClosedDefaults {
     private final CommandSession session;
     private final TakeOverCluster.Opener clusters;
     private final ClosedDefaultsRules rules;
+    private final boolean hasMember;
     private final boolean isNewNode;
     private @Nullable TakeOverCluster cluster;
     private @Nullable ReadResult<TlsChoiceRules> survey;
@@ -53,14 +54,15 @@ final class ClosedDefaults {
         this.session = session;
         this.clusters = clusters;
         this.rules = new ClosedDefaultsRules(options, new InstalledSettings(host).ofEtcdAws());
-        this.isNewNode = StoredSetupOptions.read(host.machine()).isEmpty()
-                && !new EtcdDataSearch(host).hasMember(options.dataDirectory());
+        this.hasMember = new EtcdDataSearch(host).hasMember(options.dataDirectory());
+        this.isNewNode = !hasMember && StoredSetupOptions.read(host.machine()).isEmpty();
     }
 
     /** A replacement is never refused, because its cluster uses that bucket already, and needs the node. */
     void requireClosedBucket() throws IOException, CommandFailedException {
-        String location = rules.newBucket().orElse(null);
-        if (location == null || (isNewNode && survey().ifKnown().stream().allMatch(TlsChoiceRules::showsCluster))) {
+        String location = rules.newBucket(hasMember).orElse(null);
+        boolean mayReplace = isNewNode || !rules.changesLocation();
+        if (location == null || (mayReplace && survey().ifKnown().stream().allMatch(TlsChoiceRules::showsCluster))) {
             return;
         }
         switch (whyOpen(location)) {
@@ -90,14 +92,14 @@ final class ClosedDefaults {
         }
     }
 
-    /** Returns whether the options get the default users of the role. A group that cannot be read may be a new one. */
-    boolean closesRole() throws IOException {
+    /** Returns the users of the role that the options get by default. A group that cannot be read may be a new one. */
+    Optional<String> roleUsers() throws IOException {
         if (!rules.leavesRoleToDefault() || !isNewNode) {
-            return rules.leavesRoleToDefault() && rules.wasRoleClosed();
+            return rules.installedRoleUsers().filter(_ -> rules.leavesRoleToDefault());
         }
         Optional<TlsChoiceRules> seen = survey().ifKnown();
         if (!seen.stream().allMatch(ClosedDefaultsRules::closesRoleIn)) {
-            return false;
+            return Optional.empty();
         }
         host.say("only root and etcd's user get the instance's role. To let others in, add --set "
                 + MetadataGuard.SETTING + "=" + ClosedDefaultsRules.ROLE_USERS + ",USER");
@@ -105,7 +107,7 @@ final class ClosedDefaults {
                 && !session.invocation().has(CommonOptions.DRY_RUN)) {
             record(seen.get().group().name());
         }
-        return true;
+        return Optional.of(ClosedDefaultsRules.ROLE_USERS);
     }
 
     private void record(String group) throws IOException {

@@ -1,6 +1,5 @@
 package io.etcdaws.node.setup.commands;
 
-import io.etcdaws.node.rules.setup.ClosedDefaultsRules;
 import io.etcdaws.node.rules.setup.EtcdRestartKind;
 import io.etcdaws.node.rules.setup.MetadataGuard;
 import io.etcdaws.node.rules.setup.SetupOptions;
@@ -85,16 +84,14 @@ public record SetupCommand(SetupHost.Opener hosts, TakeOverCluster.Opener cluste
         boolean chooses = !SetupArguments.in(session.invocation()).contains(List.of(SetupOptionsReader.AGAIN));
         boolean waited = chooses
                 && run.attempt(() -> new TlsChoiceCheck(run.host(), run.options(), clusters).requireChoice(session));
-        boolean closesRole = run.attempt(() -> {
+        Optional<String> roleUsers = run.attempt(() -> {
             ClosedDefaults defaults = new ClosedDefaults(run, session, clusters);
             defaults.requireClosedBucket();
-            return chooses && defaults.closesRole();
+            return chooses ? defaults.roleUsers() : Optional.empty();
         });
-        if (closesRole) {
-            run.options().setDefault(MetadataGuard.SETTING, ClosedDefaultsRules.ROLE_USERS);
-        }
+        roleUsers.ifPresent(users -> run.options().setDefault(MetadataGuard.SETTING, users));
         // After a wait, a disk that was blank may have data.
-        return waited || closesRole ? new Plan(run, run.revise(plan.steps())) : plan;
+        return waited || roleUsers.isPresent() ? new Plan(run, run.revise(plan.steps())) : plan;
     }
 
     @Override

@@ -75,11 +75,34 @@ class ClosedDefaultsTest extends FreshMachineTest {
     }
 
     @Test
+    void aLaterRunKeepsTheUsersThatItDoesNotMention() throws IOException {
+        setup.succeeds("--no-tls");
+        setup.succeeds("--again --set METADATA_USERS=root,etcd,1000");
+
+        setup.succeeds("--no-tls");
+        assertEquals("root,etcd,1000", roleUsers());
+
+        setup.succeeds("--no-tls --set METADATA_USERS=");
+        assertEquals("", roleUsers());
+    }
+
+    @Test
+    void theBucketOfAnImageIsCheckedWhenItBeginsACluster() throws IOException {
+        group.bucket = new ReadResult.Known<>("its files get no KMS key");
+        setup.succeeds("--no-tls --no-start" + BUCKET);
+
+        setup.refuses("--no-tls" + BUCKET, 1, "each role with ReadOnlyAccess");
+
+        group.tag = SurveyedGroup.TAG;
+        setup.succeeds("--no-tls" + BUCKET);
+    }
+
+    @Test
     void aNewClusterFetchesItsEtcdOnce() throws IOException {
         setup.succeeds("--no-tls " + host.release("/etcd.tar.gz", FakeHost.program("amd", "etcd")));
 
         assertEquals("root,etcd", roleUsers());
-        assertEquals(1, host.calls("tar -xzf").size());
+        assertEquals(1, host.calls("fetch /etcd.tar.gz").size());
     }
 
     @Test
