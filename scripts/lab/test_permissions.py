@@ -323,4 +323,7 @@ class PermissionsTest(DirectoryTest):
                     if action.endswith("Heartbeat"):
                         wait_until(lambda: "autoscaling:CompleteLifecycleAction" in self.called, log.read_text)
                         self.aws.ask(f"retire {self.instance['id']}")
-                    wait_until(lambda: action in log.read_text(), log.read_text)
+                    if action == "ec2:DescribeVolumes":  # only doctor asks
+                        self.assertIn(action, self.run_program("doctor", code=None))
+                    else:
+                        wait_until(lambda: action in log.read_text(), log.read_text)

@@ -58,7 +58,7 @@ client() { on "$proxy" "bash /var/tmp/client $*"; } # COMMAND...
 # A dry run of EC2 tests only the permission.
 expect_answer() { # ANSWER MEMBER INSTANCE PARAMETERS
     local said
-    said=$(on "$2" "PATH=\$PATH:/opt/etcd-aws aws-request ec2 -d 'Action=ModifyInstanceAttribute&Version=2016-11-15&DryRun=true&InstanceId=$3&$4' || true")
+    said=$(on "$2" "PATH=\$PATH:/opt/etcd-aws aws-request ec2 -d 'Action=ModifyInstanceAttribute&Version=2016-11-15&DryRun=true&InstanceId=$3&$4' 2>&1 || true")
     [[ $said == *"<Code>$1</Code>"* ]] || fail "EC2 must answer $1 if $2 changes $4 of $3, but has answered: $said"
 }
 
