@@ -32,6 +32,8 @@ class MetadataTest(unittest.TestCase):
             for namespace, address in ((cloud.aws_namespace, METADATA_IPV6), (node.namespace, "fd00:ec2::1")):
                 ip(f"-n {namespace} address add {address}/64 dev eth0 nodad")
             cloud.offer(lambda request: Response(), METADATA_IPV6, 80)
+            self.assert_only(node, "root", "etcd")
+            node.run("etcd-aws", "setup", "--again", "--set", "METADATA_USERS=")
             self.assert_only(node, *USERS)
 
             node.run("sh", "-c", *sections(ROOT / "SECURITY.md")["Other processes on an instance"])
