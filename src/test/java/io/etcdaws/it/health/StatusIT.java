@@ -53,7 +53,7 @@ class StatusIT extends WholeProgramTest {
                 "leader",
                 "Backup: restorable up to 2",
                 "last drill: 2");
-        assertShows(0, node.run("doctor"), HEALTHY);
+        assertShows(0, node.run("doctor"), "Serving, with a warning: 3 of 3 voters", "everybody who reaches its port");
         assertTrue(node.run("plan").succeeded().startsWith("decision: no change needed\n"));
         assertTrue(node.run("plan", "--once").succeeded().startsWith("decision: write the peers file"));
         String program = "etcd-aws " + Version.read();
