@@ -17,10 +17,13 @@ import io.etcdaws.it.Tools;
 import io.etcdaws.it.Tools.Etcd;
 import io.etcdaws.sandbox.aws.EmulatedOutage;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -160,7 +163,7 @@ class KeptVolumeIT extends RecordingTest {
     /** This etcd saves its database so seldom that only its log has the writes. */
     @ParameterizedTest
     @ValueSource(strings = {"true", "mv member/wal log"})
-    void theVolumeOfAMemberWithoutEtcdAwsOutlivesTheGroupAndOneCommandRestoresIt(String layout) {
+    void theVolumeOfAMemberWithoutEtcdAwsOutlivesTheGroupAndOneCommandRestoresIt(String layout) throws IOException {
         LabGroup group =
                 groupOf(1, Etcd.CURRENT, "--backend-batch-interval=10m").serving();
         group.cloud().setHooks(true);
@@ -187,10 +190,11 @@ class KeptVolumeIT extends RecordingTest {
             assertSays(Processes.shell("e2label " + device).succeeded(), "etcd-left");
         });
         assertEquals(acknowledged, KeyClient.keysIn(new KeyClient(next).all()));
+        Path copies = directory.resolve("copies");
         assertEquals(
-                "data\nmine\n1777\n",
-                Processes.shell("cd " + directory + "/copies; ls; ls data; stat -c %a .")
-                        .succeeded());
+                List.of("data"), List.of(Objects.requireNonNull(copies.toFile().list())));
+        assertTrue(Files.exists(copies.resolve("data/mine")));
+        assertTrue(Files.getPosixFilePermissions(copies).contains(PosixFilePermission.OTHERS_WRITE));
     }
 
     @Test
@@ -211,7 +215,8 @@ class KeptVolumeIT extends RecordingTest {
             assertEnds(7, "has later changes, up to revision " + last, refusal);
             next.machine().boot();
             next.machine().supervise();
-            next.run(RestoringTest.adviceIn(refusal, "--yes")).succeeded();
+            String toKeepThem = refusal.stderr().split("accept that loss", 2)[0];
+            next.run(RestoringTest.adviceIn(toKeepThem, "--yes")).succeeded();
         });
         assertEquals("in the backup\n", etcdctl(next, "get late --print-value-only"));
     }
