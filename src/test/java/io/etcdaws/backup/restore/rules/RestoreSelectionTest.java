@@ -418,10 +418,11 @@ class RestoreSelectionTest {
     }
 
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "LOG_OF_CLUSTER")
     void aFileThatMayLackTheWritesBesideItNeedsConsent(InventoryEntry.Beside.What what) {
         named = Optional.of(
                 new RestoreCandidate("db", "db", Kind.GIVEN, new DataStateVersion(Optional.empty(), 0, T0), List.of()));
+        findings.add(new InventoryEntry.Beside(InventoryEntry.Beside.What.LOG_OF_CLUSTER, "a1"));
         assertEquals(Optional.empty(), choice().refusal());
 
         findings.add(new InventoryEntry.Beside(what, "9"));
