@@ -100,6 +100,7 @@ class PermissionsTest(DirectoryTest):
         """From now on, only this policy applies."""
         document = copy.deepcopy(document)
         for statement in document["Statement"]:
+            statement.pop("Sid", None)  # the statements may come from several policies
             if "s3:" not in str(statement["Action"]):
                 statement["Resource"] = "*"  # moto checks resources only for S3
         IAM.put_role_policy("node", "etcd-aws", json.dumps(document))
