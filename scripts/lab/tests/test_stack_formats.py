@@ -66,7 +66,7 @@ class TemplatesTest(unittest.TestCase):
                 for more in ({"OperatingSystem": "amazon-linux-2023"}, {"OperatingSystem": "debian-12", "LoadBalancer": "yes", "TlsKmsKeyArn": KEY}):
                     old = {"TlsAuthoritySource": source, "TlsAuthority": "etcd/ca", **more}
                     with self.subTest(name, **old):
-                        new = render(name, StackFormat="1", Tls=tls, **old)
+                        new = render(name, StackFormat="1", Tls=tls, AlarmEmail="none", **old)
                         self.assertEqual([], new.refusals())
                         self.assertEqual(behaviour(render(name, RELEASES[FORMAT_1], **old)), behaviour(new))
 
@@ -99,7 +99,7 @@ class TemplatesTest(unittest.TestCase):
     def test_theRulesRefuseAnUpdateInTheConsoleThatKeepsOnlyTheOldValues(self) -> None:
         for name in ("etcd-peers", "etcd-proxy", "quickstart"):
             kept = render(name, RELEASES[FORMAT_1]).values
-            self.assertIn("commit eee2aa00 needs StackFormat=1 and a new bundle", Rendering(template_in(ROOT, name), kept).refusals()[0])
+            self.assertIn("commit eee2aa00 needs StackFormat=1 and a new bundle", Rendering(template_in(ROOT, name), kept | {"AlarmEmail": "none"}).refusals()[0])
 
     def test_theRulesRefuseToTurnTlsOnOrOffInFormat1(self) -> None:
         own = {"StackFormat": "1", "TlsAuthoritySource": "ssm", "TlsAuthority": "ca"}
@@ -111,7 +111,7 @@ class TemplatesTest(unittest.TestCase):
             *((name, own | {"StackFormat": "2"}, "requires StackFormat=1") for name in ("etcd-peers", "etcd-proxy")),
             *((name, own | {"TlsAuthority": ""}, "requires TlsAuthority,") for name in ("etcd-peers", "etcd-proxy")),
         ):
-            (refusal,) = render(name, **parameters).refusals()
+            (refusal,) = render(name, AlarmEmail="none", **parameters).refusals()
             self.assertIn(message, refusal)
 
 
@@ -153,7 +153,8 @@ class DeployTest(DirectoryTest):
         definitions = template_in(root, name).content["Parameters"].items()
         parameters = {key: {"Type": "String"} | ({"Default": str(each["Default"])} if "Default" in each else {}) for key, each in definitions}
         resources = {"Vpc": {"Type": "AWS::EC2::VPC", "Properties": {"CidrBlock": "10.9.0.0/16"}}}
-        return write(self.directory / f"templates/{name}.yaml", yaml.safe_dump({"Parameters": parameters, "Resources": resources}))
+        rules = dict.fromkeys(template_in(root, name).content.get("Rules", {}))  # deploy reads their names
+        return write(self.directory / f"templates/{name}.yaml", yaml.safe_dump({"Parameters": parameters, "Rules": rules, "Resources": resources}))
 
     def required(self, root: Path, name: str) -> dict[str, str]:
         values = COMMON | REQUIRED | {"SubnetIds": "subnet-1", "EtcdSha256": sha256(self.etcd)}
@@ -225,7 +226,7 @@ class DeployTest(DirectoryTest):
     def test_aStackOfFormat2KeepsEveryValue(self) -> None:
         old = self.create(FORMAT_2, "etcd-peers", LoadBalancer="yes")
         new = self.update(FORMAT_2, "etcd-peers", old, ClusterSize="5")
-        added = {"SystemVolumeSize": "10", "SnapshotVersionDays": "14", "RestoreAcceptDataLoss": "no", "AutomaticRecovery": "no"}
+        added = {"SystemVolumeSize": "10", "SnapshotVersionDays": "14", "RestoreAcceptDataLoss": "no", "AutomaticRecovery": "no", "AlarmEmail": "none"}
         self.assertEqual(old.values | {"ClusterSize": "5"} | added, {key: value for key, value in new.values.items() if key in old.values or value})
         self.assertIn("would replace its security groups", self.refused("etcd-peers", StackFormat="1"))
         self.assertIn("only for stacks of format 1", self.refused("etcd-peers", TlsAuthoritySource="none"))
