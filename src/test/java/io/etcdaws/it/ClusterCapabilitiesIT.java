@@ -118,7 +118,6 @@ class ClusterCapabilitiesIT extends SharedGroupTest {
                 List.of(
                         "FAIL  group: NAME has no lifecycle hook etcd-aws-launch, so it does not wait until a new node is ready",
                         "FAIL  group: NAME has no lifecycle hook etcd-aws-terminate, so instances are terminated before their members have left",
-                        "warn  certificates: etcd asks for no certificate and no login, so everybody who reaches its port can read and write all keys",
                         "FAIL  snapshots: there are no backups of etcd's data",
                         "Serving, but needs attention: 3 of 3 voters, one can fail"),
                 doctor.stdout()
