@@ -26,6 +26,7 @@ import io.etcdaws.platform.cli.CommandSession;
 import io.etcdaws.platform.cli.CommonOptions;
 import io.etcdaws.platform.files.FileErrors;
 import io.etcdaws.platform.os.Retry;
+import io.etcdaws.platform.os.Threads;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
@@ -62,7 +63,7 @@ final class ClosedDefaults {
     void requireClosedBucket() throws IOException, CommandFailedException {
         String location = rules.newBucket(hasMember).orElse(null);
         boolean mayReplace = isNewNode || !rules.changesLocation();
-        if (location == null || (mayReplace && survey().ifKnown().stream().allMatch(TlsChoiceRules::showsCluster))) {
+        if (location == null || (mayReplace && showsCluster())) {
             return;
         }
         switch (whyOpen(location)) {
@@ -77,6 +78,23 @@ final class ClosedDefaults {
                 host.say("warning: cannot tell which roles can read the backup. doctor checks that again: " + why);
             case ReadResult.Absent() -> {}
         }
+    }
+
+    /** A group that cannot be read may be a new one. The user data waits for it, because a replacement that was refused would never join. */
+    private boolean showsCluster() throws IOException {
+        boolean waits = FailedFirstBootRules.isUserData(controlGroup())
+                && !session.invocation().has(CommonOptions.DRY_RUN);
+        while (waits && survey() instanceof ReadResult.Unreadable<TlsChoiceRules>(String why)) {
+            host.say("cannot tell whether the group has a cluster: " + why + ". Waiting, because the options lack "
+                    + ClosedDefaultsRules.ENCRYPTION);
+            Threads.sleep(PAUSE);
+            survey = null;
+        }
+        return survey().ifKnown().filter(TlsChoiceRules::showsCluster).isPresent();
+    }
+
+    private String controlGroup() throws IOException {
+        return host.machine().read("/proc/self/cgroup").orElse("");
     }
 
     /** A new role may lack its permissions for some seconds, and nothing repeats the user data. */
@@ -133,8 +151,7 @@ final class ClosedDefaults {
     }
 
     private <T> T patiently(Retry.Attempt<T, IOException> attempt, Predicate<Exception> mayPass) throws IOException {
-        boolean waits = FailedFirstBootRules.isUnderWay(
-                options, host.machine().read("/proc/self/cgroup").orElse(""));
+        boolean waits = FailedFirstBootRules.isUnderWay(options, controlGroup());
         return Retry.within(waits ? PATIENCE : Duration.ZERO, PAUSE).call(attempt, mayPass);
     }
 

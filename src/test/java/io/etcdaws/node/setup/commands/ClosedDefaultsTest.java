@@ -11,6 +11,7 @@ import io.etcdaws.platform.aws.AwsCallException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Collections;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
@@ -136,6 +137,19 @@ class ClosedDefaultsTest extends FreshMachineTest {
         setup.refuses("--again" + BUCKET + "-2", 1, "could read the backup");
         group.bucket = new ReadResult.Absent<>();
         setup.succeeds("--again" + BUCKET + "-2");
+    }
+
+    @Test
+    void aGroupThatCannotBeReadExcusesNoOpenBucket() throws IOException {
+        group.bucket = new ReadResult.Known<>("its files get no KMS key");
+        AwsCallException denied = AwsCallException.of(AwsCallException.Kind.DENIED, "it was denied");
+        group.failures.add(denied);
+        setup.refuses("--no-tls" + BUCKET, 1, "each role with ReadOnlyAccess");
+
+        host.write("/proc/self/cgroup", "0::/system.slice/cloud-final.service\n");
+        group.tag = SurveyedGroup.TAG;
+        group.failures.addAll(Collections.nCopies(100, denied));
+        assertTrue(setup.succeeds("--no-tls" + BUCKET).contains("it was denied. Waiting, because"));
     }
 
     @Test
