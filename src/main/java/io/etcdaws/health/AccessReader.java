@@ -4,7 +4,6 @@ import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.health.rules.AccessChecks;
 import io.etcdaws.model.SecretSettings;
 import io.etcdaws.model.read.ReadResult;
-import io.etcdaws.platform.config.ConfigurationException;
 import io.etcdaws.platform.config.EnvironmentFile;
 import io.etcdaws.platform.config.Settings;
 import io.etcdaws.platform.etcd.EtcdSettings;
@@ -16,7 +15,6 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
@@ -58,15 +56,11 @@ record AccessReader(Settings settings, Path configuration, Function<URI, Snapsho
     }
 
     private static Map<String, String> variablesIn(Path file) {
-        Map<String, String> variables = new HashMap<>();
         try {
-            EnvironmentFile.parse(file.toString(), SizeLimitedReader.readText(file, SizeLimitedReader.MIB))
-                    .assignments()
-                    .forEach(it -> variables.put(it.name(), it.value()));
-        } catch (IOException | ConfigurationException _) {
-            // No unit gets a variable from such a file.
+            return EnvironmentFile.soundVariables(SizeLimitedReader.readText(file, SizeLimitedReader.MIB));
+        } catch (IOException _) {
+            return Map.of(); // No unit gets a variable from such a file.
         }
-        return variables;
     }
 
     private ReadResult<String> bucket() {

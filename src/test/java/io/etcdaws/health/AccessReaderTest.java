@@ -15,6 +15,7 @@ import io.etcdaws.platform.config.Settings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
@@ -64,6 +65,8 @@ class AccessReaderTest {
                 open.contains("can get the instance's role") && open.contains("can read a password in " + settings),
                 open);
         assertFalse(open.contains("hidden"), open);
+        Files.writeString(settings, "BROKEN='no end\n", StandardOpenOption.APPEND);
+        assertTrue(doctor(Map.of()).contains("can read a password in " + settings));
 
         Files.writeString(directory.resolve("metadata.env"), "METADATA_USERS=root,etcd\n");
         Files.setPosixFilePermissions(settings, PosixFilePermissions.fromString("rw-r-----"));

@@ -8,7 +8,6 @@ import io.etcdaws.node.rules.setup.SetupOptions;
 import io.etcdaws.node.rules.setup.StoredMemberFacts;
 import io.etcdaws.node.rules.takeover.TakenOverUnit;
 import io.etcdaws.platform.CommandFailedException;
-import io.etcdaws.platform.config.ConfigurationException;
 import io.etcdaws.platform.config.EnvironmentFile;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -25,7 +24,7 @@ public record InstalledSettings(SetupHost host) {
     }
 
     Map<String, String> in(String file) throws IOException {
-        return variables(host.machine().read(file).orElse(""));
+        return EnvironmentFile.soundVariables(host.machine().read(file).orElse(""));
     }
 
     /** Empty for a file that is new, or has no settings. */
@@ -33,7 +32,7 @@ public record InstalledSettings(SetupHost host) {
         boolean isOptions = file.equals(StoredSetupOptions.FILE);
         Function<String, Map<String, String>> parser = isOptions
                 ? text -> SetupOptionsReader.of(text.lines().toList()).byName()
-                : InstalledSettings::variables;
+                : EnvironmentFile::soundVariables;
         Optional<String> present =
                 host.machine().read(isOptions ? FirstReleaseMigration.lastOptions(host.machine()) : file);
         if (!isOptions && !file.endsWith(".env")) {
@@ -50,7 +49,7 @@ public record InstalledSettings(SetupHost host) {
         for (String file : List.of(NodePaths.SETTINGS, NodePaths.ETCD_SETTINGS)) {
 
             before.putAll(in(file));
-            after.putAll(variables(files.getOrDefault(file, "")));
+            after.putAll(EnvironmentFile.soundVariables(files.getOrDefault(file, "")));
         }
         SettingChanges changes = new SettingChanges(before, after);
         EtcdDataSearch search = new EtcdDataSearch(host);
@@ -67,17 +66,5 @@ public record InstalledSettings(SetupHost host) {
         }
         changes.harmfulSettings(data)
                 .forEach(it -> host.say("warning: " + it.problem().text()));
-    }
-
-    /** Of a broken file, which setup is there to replace, the sound lines count. */
-    static Map<String, String> variables(String text) {
-        Map<String, String> variables = new HashMap<>();
-        try {
-            EnvironmentFile.parse("", text).assignments().forEach(it -> variables.put(it.name(), it.value()));
-        } catch (ConfigurationException _) {
-            text.lines().filter(line -> !line.equals(text)).forEach(line -> variables.putAll(variables(line)));
-        }
-        variables.values().removeIf(String::isEmpty);
-        return variables;
     }
 }

@@ -21,6 +21,7 @@ import io.etcdaws.node.setup.SetupPlan.ClockFile;
 import io.etcdaws.node.setup.SetupPlan.File;
 import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.cli.UsageException;
+import io.etcdaws.platform.config.EnvironmentFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.attribute.PosixFilePermission;
@@ -186,7 +187,7 @@ public record SetupPlanner(SetupHost host, SetupOptions options, boolean takenOv
 
     /** A file stays open if it has no new secret, because its readers may need it. {@code doctor} then names it. */
     private Access accessTo(String file, String content) throws IOException {
-        Map<String, String> secrets = SecretSettings.in(InstalledSettings.variables(content));
+        Map<String, String> secrets = SecretSettings.in(EnvironmentFile.soundVariables(content));
         boolean wereOpen = Files.exists(host.path(file))
                 && Files.getPosixFilePermissions(host.path(file)).contains(PosixFilePermission.OTHERS_READ)
                 && new InstalledSettings(host).in(file).entrySet().containsAll(secrets.entrySet());

@@ -4,7 +4,9 @@ import io.etcdaws.platform.files.FileErrors;
 import io.etcdaws.platform.files.SizeLimitedReader;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
  * The variables in {@code etcd-aws.env}. It reads them as systemd's {@code EnvironmentFile=} does, and also accepts {@code
@@ -30,5 +32,17 @@ public record EnvironmentFile(List<Assignment> assignments, List<String> warning
     /** The name of the file is for messages. */
     public static EnvironmentFile parse(String file, String text) {
         return new EnvironmentFileParser(file, text).parse();
+    }
+
+    /** Returns the variables that have a value. Of a broken file, the sound lines count. */
+    public static Map<String, String> soundVariables(String text) {
+        Map<String, String> variables = new HashMap<>();
+        try {
+            parse("", text).assignments().forEach(it -> variables.put(it.name(), it.value()));
+        } catch (ConfigurationException _) {
+            text.lines().filter(line -> !line.equals(text)).forEach(line -> variables.putAll(soundVariables(line)));
+        }
+        variables.values().removeIf(String::isEmpty);
+        return variables;
     }
 }
