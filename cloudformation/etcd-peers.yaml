@@ -270,7 +270,7 @@ Parameters:
     Type: String
     Default: 'yes'
     AllowedValues: ['no', 'yes']
-    Description: Whether to create up to ten CloudWatch alarms. Each node then sends up to nine metrics every minute.
+    Description: Whether to create up to ten CloudWatch alarms. Each node then sends up to ten metrics every minute.
   AlarmEmail:
     Type: String
     Default: ''
@@ -1268,13 +1268,20 @@ Resources:
     Metadata: { cfn-lint: { config: { ignore_checks: [E3002] } } }
     Properties:
       AlarmDescription: >-
-        etcd on a node is not a healthy voter, or no node sends metrics. On the node, run "systemctl status etcd-aws
+        etcd on a node is not a healthy voter, or a node sends no metrics. On each node, run "systemctl status etcd-aws
         etcd" and "curl 127.0.0.1:2378/status".
-      Namespace: etcd-aws
-      MetricName: Ready
-      Dimensions: [{ Name: Group, Value: !Ref Group }]
-      Statistic: Minimum
-      Period: 60
+      # A node whose periodic mode is dead or hangs sends nothing, so the reports are counted. A comparison takes a missing value as 0.
+      Metrics:
+        - { Id: all_ready, Expression: 'IF(reports < nodes, 0, ready)' }
+        - Id: ready
+          ReturnData: false
+          MetricStat: { Stat: Minimum, Period: 60, Metric: { Namespace: etcd-aws, MetricName: Ready, Dimensions: [{ Name: Group, Value: !Ref Group }] } }
+        - Id: reports
+          ReturnData: false
+          MetricStat: { Stat: SampleCount, Period: 60, Metric: { Namespace: etcd-aws, MetricName: Ready, Dimensions: [{ Name: Group, Value: !Ref Group }] } }
+        - Id: nodes
+          ReturnData: false
+          MetricStat: { Stat: Maximum, Period: 60, Metric: { Namespace: etcd-aws, MetricName: Nodes, Dimensions: [{ Name: Group, Value: !Ref Group }] } }
       EvaluationPeriods: 5
       DatapointsToAlarm: 4
       Threshold: 1
@@ -1290,8 +1297,8 @@ Resources:
     Metadata: { cfn-lint: { config: { ignore_checks: [E3002] } } }
     Properties:
       AlarmDescription: >-
-        No node sees a leader, so the cluster has no quorum and accepts no writes. Do not terminate instances. Bring
-        back the members that have data.
+        No node reports a leader. Unless etcd-aws has stopped on all nodes, the cluster has no quorum and accepts no
+        writes. Do not terminate instances. Bring back the members that have data.
       Namespace: etcd-aws
       MetricName: HasLeader
       Dimensions: [{ Name: Group, Value: !Ref Group }]

@@ -272,7 +272,7 @@ Parameters:
     Type: String
     Default: 'yes'
     AllowedValues: ['no', 'yes']
-    Description: Whether to create up to ten CloudWatch alarms. Each node then sends up to nine metrics every minute.
+    Description: Whether to create up to ten CloudWatch alarms. Each node then sends up to ten metrics every minute.
   AlarmEmail:
     Type: String
     Default: ''

@@ -210,7 +210,7 @@ variable "DnsName" {
 }
 
 variable "Alarms" {
-  description = "Whether to create up to ten CloudWatch alarms. Each node then sends up to nine metrics every minute."
+  description = "Whether to create up to ten CloudWatch alarms. Each node then sends up to ten metrics every minute."
   type        = string
   default     = null
 }

@@ -8,6 +8,7 @@ from pathlib import Path
 
 import pytest
 
+from emulators.alarms import metrics_of
 from test_released_stacks import (
     KEY,
     RELEASES,
@@ -62,7 +63,7 @@ class QuickstartTemplateTest(unittest.TestCase):
     def test_everyMetricOfTheNodesHasItsAlarm(self) -> None:
         source = "".join(path.read_text() for path in (ROOT / "src/main/java/io/etcdaws/node").rglob("*Metrics*.java"))
         alarms = self.members().of_type("AWS::CloudWatch::Alarm").values()
-        self.assertEqual(sorted(re.findall(r'metrics\.put\(\s*"(\w+)"', source)), sorted(alarm["MetricName"] for alarm in alarms))
+        self.assertEqual(sorted(re.findall(r'metrics\.put\(\s*"(\w+)"', source)), sorted(name for alarm in alarms for name in metrics_of(alarm)))
 
     def test_recoveryIsAutomaticOnlyOnRequest(self) -> None:
         self.assertNotIn("RECOVERY", self.members().user_data())

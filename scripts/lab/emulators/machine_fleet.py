@@ -94,5 +94,6 @@ class MachineFleet:
 
     def alarm_changes(self, name: str, alarm: Answer, created: float) -> list[AlarmChange]:
         data = [each for each in cloudwatch_backends[ACCOUNT]["us-east-1"].metric_data if isinstance(each, MetricDatum)]
-        own = [each for each in data if each.name == alarm["MetricName"] and name.startswith(f"{each.dimensions[0].value}-")]
-        return list(alarms.changes_of_state(alarm, [(each.timestamp.replace(tzinfo=UTC).timestamp(), each.value) for each in own], created, time.time()))
+        own = [each for each in data if name.startswith(f"{each.dimensions[0].value}-")]
+        points = {metric: [(each.timestamp.replace(tzinfo=UTC).timestamp(), each.value) for each in own if each.name == metric] for metric in alarms.metrics_of(alarm)}
+        return list(alarms.changes_of_state(alarm, points, created, time.time()))

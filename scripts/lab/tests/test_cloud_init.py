@@ -99,8 +99,7 @@ class FirstBootTest(unittest.TestCase):
             node = account.launch(self.disk)
             self.assertRegex(node.run("cat", "/etc/debian_version"), r"^13\.")
             self.assert_serves(account, node)
-            node.run("systemctl", "start", "etcd-aws-metrics.service")
-            self.assertIn("DataVolumeUsed", account.aws_cli("aws cloudwatch list-metrics --namespace etcd-aws --output text"))
+            wait_until(lambda: "DataVolumeUsed" in account.aws_cli("aws cloudwatch list-metrics --namespace etcd-aws --output text"), "the metrics arrive", 150)
 
     def test_aMemberWithAGroupOfTheMonitoringServesOnlyItsMetricsAtItsAddress(self) -> None:
         with self.account(bundle_with_java()) as account:

@@ -91,7 +91,7 @@ class NodeTest(unittest.TestCase):
         for file in (*stored.glob("*.env"), *stored.glob("pki/*")):
             now = root.read(f"/etc/etcd-aws/{file.relative_to(stored)}")
             if file.suffix == ".env":
-                self.assertEqual(settings(file.read_text()), settings(now), file)
+                self.assertEqual(settings(file.read_text()), settings(now.replace("SEND_METRICS=true\n", "")), file)
             else:
                 self.assertEqual(file.read_text(), now, file)
 
@@ -118,7 +118,8 @@ class FirstFormatTest(NodeTest):
         self.assertEqual(re.sub(r"--jar.*\n.*\n", "", stored), root.run("cd /etc/etcd-aws; test ! -e install.options; cat setup.options"))
         self.assertEqual(stored, root.read("/etc/etcd-aws/replaced/install.options"))
         self.assertEqual(["etcd.service", "etcd.service.d/etcd-aws.conf"], root.run("cd /etc/systemd/system; find etcd* -type f").split())
-        self.assertEqual(["etcd-aws-certificates.timer", "etcd-aws-metrics.timer", "etcd-aws.service", "etcd.service"], sorted(root.run("ls /enabled").split()))
+        self.assertEqual(["etcd-aws-certificates.timer", "etcd-aws.service", "etcd.service"], sorted(root.run("ls /enabled").split()))
+        self.assertIn("SEND_METRICS=true", root.read("/etc/etcd-aws/metrics.env"))
         self.assertNotIn("etcd-place", root.read("/etc/systemd/system/etcd.service.d/etcd-aws.conf"))
         self.assertNotRegex(root.read("/calls"), r"systemctl .*(restart|stop).* etcd\.service")
         self.assertIn("nothing to change", root.run("etcd-aws setup --again"))

@@ -30,7 +30,7 @@ def main_pid(node: Machine, unit: str) -> str:
 
 
 def is_well(node: Machine) -> bool:
-    well = r"Ready 1\nHasLeader 1\nConverged 1\nBackedUp 0\nDataDiffers 0\nCertificateDays 3\d\d\nDatabaseUsed \d+\nDataVolumeUsed \d+\n"
+    well = r"Ready 1\nHasLeader 1\nConverged 1\nNodes [1-3]\nBackedUp 0\nDataDiffers 0\nCertificateDays 3\d\d\nDatabaseUsed \d+\nDataVolumeUsed \d+\n"
     return bool(re.fullmatch(well, node.run("etcd-aws", "metrics", "--print")))
 
 

@@ -103,6 +103,6 @@ class UserDataTest(unittest.TestCase):
             fresh.run("sh", "-ec", "systemctl stop etcd-aws etcd; umount /var/lib/etcd")
             self.assertNotIn("making a file system", fresh.run("etcd-aws", "setup", "--again"))
             cluster.await_healthy()  # the node has kept its data
-            fresh.run("systemctl", "start", "etcd-aws-metrics.service")
-            self.assertIn("Ready", cloud.aws_cli("aws cloudwatch list-metrics --namespace etcd-aws --dimensions Name=Group,Value=etcd --output text"))
+            metrics = "aws cloudwatch list-metrics --namespace etcd-aws --dimensions Name=Group,Value=etcd --output text"
+            wait_until(lambda: "Nodes" in cloud.aws_cli(metrics), "the metrics arrive", 150)
             await_archive(fresh)

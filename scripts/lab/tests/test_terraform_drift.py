@@ -144,6 +144,17 @@ class Pair:
         return base64.b64decode(self.one("aws_launch_template.members")["user_data"]).decode()
 
 
+def query_of_template(query: dict[str, Any]) -> tuple[Any, ...]:
+    stats = [query["MetricStat"]] if "MetricStat" in query else []
+    metrics = [(it["Metric"]["Namespace"], it["Metric"]["MetricName"], it["Metric"]["Dimensions"][0]["Value"], it["Stat"], it["Period"]) for it in stats]
+    return query["Id"], query.get("Expression", ""), query.get("ReturnData", True), metrics
+
+
+def query_of_module(query: dict[str, Any]) -> tuple[Any, ...]:
+    metrics = [(it["namespace"], it["metric_name"], it["dimensions"]["Group"], it["stat"], it["period"]) for it in query["metric"]]
+    return query["id"], query["expression"] or "", query["return_data"], metrics
+
+
 class DriftTest(unittest.TestCase):
     maxDiff = None
     workspace: ClassVar[Workspace]
@@ -214,11 +225,16 @@ class DriftTest(unittest.TestCase):
             alarms = [
                 {"AlarmName": f"{pair.name}-{name}", "DatapointsToAlarm": alarm["EvaluationPeriods"]}
                 | alarm
-                | {"Dimensions": {each["Name"]: each["Value"] for each in alarm["Dimensions"]}}
+                | {"Dimensions": {each["Name"]: each["Value"] for each in alarm.get("Dimensions", [])} or None}
                 | {"AlarmDescription": alarm["AlarmDescription"].replace("DatabaseQuota", "database_quota_gib")}
                 for name, alarm in pair.stack.of_type("AWS::CloudWatch::Alarm").items()
             ]
-            self.assert_same(names, alarms, pair.of_type("aws_cloudwatch_metric_alarm"))
+            of_module = [each | {"dimensions": each["dimensions"] or None, "period": each["period"] or None} for each in pair.of_type("aws_cloudwatch_metric_alarm")]
+            self.assert_same(names, alarms, of_module)
+            self.assertCountEqual(
+                [query_of_template(query) for alarm in alarms for query in alarm.get("Metrics", [])],
+                [query_of_module(query) for alarm in of_module for query in alarm["metric_query"]],
+            )
         subscription = {"TopicArn": "topic_arn", "Protocol": "protocol", "Endpoint": "endpoint"}
         self.assert_same(subscription, pair.stack.of_type("AWS::SNS::Subscription").values(), pair.of_type("aws_sns_topic_subscription"))
 

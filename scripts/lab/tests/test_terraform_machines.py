@@ -151,8 +151,7 @@ class MachinesTest(DirectoryTest):
         prefix = account.example.output("backup_url").removeprefix(f"s3://{account.backup}/")
         files = s3_backends[ACCOUNT]["aws"].get_bucket(account.backup).keys
         wait_until(lambda: any(key.startswith(f"{prefix}/") and key.endswith(".db.gz") for key in list(files)), "a snapshot is in the bucket")
-        member.run("systemctl", "start", "etcd-aws-metrics.service")
-        self.assertIn("cloudwatch:PutMetricData", account.allowed)
+        wait_until(lambda: "cloudwatch:PutMetricData" in account.allowed, "the metrics arrive", 150)
         member.run("etcd-aws", "pause")  # which writes two more tags, and an audit line
         wait_until(lambda: [bool(lines) for lines in account.logged("audit").values()] == [True, True], "both log groups have audit lines")
 

@@ -36,6 +36,7 @@ member_items() { # COUNT
     if [[ -n $(value CopyBucket) ]]; then item "requests and metrics of the copy" 4; fi
     if [[ $(value Alarms) == yes ]]; then
         item "metrics and alarms" 8 0.40
+        item "metrics and alarms" 0.50 # the metric Nodes, and two more inputs of NotReadyAlarm
         item "metrics and alarms" 0.10 # the alarm for a recovery, which has no metric before one
         item "metrics and alarms" "$1" 60 "$HOURS" 0.00001 # a request each minute
     fi

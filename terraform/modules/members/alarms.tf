@@ -4,13 +4,16 @@ locals {
   alarms = {
     Ready = {
       name        = "NotReadyAlarm"
-      description = "etcd on a node is not a healthy voter, or no node sends metrics. On the node, run \"systemctl status etcd-aws etcd\" and \"curl 127.0.0.1:2378/status\"."
-      statistic   = "Minimum", comparison = "LessThanThreshold", threshold = 1
+      description = "etcd on a node is not a healthy voter, or a node sends no metrics. On each node, run \"systemctl status etcd-aws etcd\" and \"curl 127.0.0.1:2378/status\"."
+      comparison  = "LessThanThreshold", threshold = 1
       seconds     = 60, periods = 5, datapoints = 4, missing = "breaching"
+      # A node whose periodic mode is dead or hangs sends nothing, so the reports are counted. A comparison takes a missing value as 0.
+      expression = "IF(reports < nodes, 0, ready)"
+      inputs     = { ready = ["Ready", "Minimum"], reports = ["Ready", "SampleCount"], nodes = ["Nodes", "Maximum"] }
     }
     HasLeader = {
       name        = "NoLeaderAlarm"
-      description = "No node sees a leader, so the cluster has no quorum and accepts no writes. Do not terminate instances. Bring back the members that have data."
+      description = "No node reports a leader. Unless etcd-aws has stopped on all nodes, the cluster has no quorum and accepts no writes. Do not terminate instances. Bring back the members that have data."
       statistic   = "Maximum", comparison = "LessThanThreshold", threshold = 1
       seconds     = 60, periods = 2, datapoints = 2, missing = "breaching"
     }
@@ -77,19 +80,42 @@ resource "aws_cloudwatch_metric_alarm" "members" {
 
   alarm_name          = "${var.name}-${each.value.name}"
   alarm_description   = each.value.description
-  namespace           = "etcd-aws"
-  metric_name         = each.key
-  dimensions          = { Group = aws_autoscaling_group.members.name }
-  statistic           = each.value.statistic
+  namespace           = can(each.value.expression) ? null : "etcd-aws"
+  metric_name         = can(each.value.expression) ? null : each.key
+  dimensions          = can(each.value.expression) ? null : { Group = aws_autoscaling_group.members.name }
+  period              = can(each.value.expression) ? null : each.value.seconds
+  statistic           = try(each.value.statistic, null)
   comparison_operator = each.value.comparison
   threshold           = each.value.threshold
-  period              = each.value.seconds
   evaluation_periods  = each.value.periods
   datapoints_to_alarm = each.value.datapoints
   treat_missing_data  = each.value.missing
   alarm_actions       = local.alarm_topics
   ok_actions          = local.alarm_topics
   tags                = local.tags
+
+  dynamic "metric_query" {
+    for_each = try([each.value.expression], [])
+    content {
+      id          = "all_ready"
+      expression  = metric_query.value
+      return_data = true
+    }
+  }
+
+  dynamic "metric_query" {
+    for_each = try(each.value.inputs, {})
+    content {
+      id = metric_query.key
+      metric {
+        namespace   = "etcd-aws"
+        metric_name = metric_query.value[0]
+        stat        = metric_query.value[1]
+        period      = each.value.seconds
+        dimensions  = { Group = aws_autoscaling_group.members.name }
+      }
+    }
+  }
 }
 
 # Not encrypted, because CloudWatch cannot publish to a topic with AWS's own key.

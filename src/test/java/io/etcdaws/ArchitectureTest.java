@@ -179,6 +179,7 @@ class ArchitectureTest {
     void onlyChildProcessStartsPrograms() {
         assertEquals(
                 Set.of(
+                        "AuditJournalReader", // It reads the last lines while this process ends.
                         "ChildProcess",
                         "Relaunch", // Its child is this program, which must get a signal and the time to finish.
                         "ClassArchive", // Its child outlives this process.
@@ -217,6 +218,7 @@ class ArchitectureTest {
                 "DatabaseEditor",
                 "DatabaseMover",
                 "Rehearsal",
+                "AuditSender",
                 "ChangeReplayDrill",
                 "DrillFailureExaminer",
                 "ReplayingEtcd",

@@ -133,6 +133,10 @@ public final class PrometheusMetrics implements RoundListener {
                 "desired_instances",
                 "How many instances the group should have.",
                 at -> seen.ifPresent(it -> at.call(it.group().desiredInstances())));
+        gauge(
+                "reporting_nodes",
+                "How many nodes should report: this one, and the others that run in service or on standby.",
+                at -> seen.ifPresent(it -> at.call(reportingNodes(it))));
         gauge("peers", "Probed etcds, including this node's, by what they answered.", this::countPeers, "seen");
         gauge("condition", "Whether a condition needs attention (1) or not (0).", this::reportConditions, "kind");
         gauge(
@@ -173,6 +177,17 @@ public final class PrometheusMetrics implements RoundListener {
                 "leaving",
                 "Whether this node is not ready only because it leaves the cluster (1) or not (0).",
                 at -> at.call(leavesInOrder ? 1 : 0));
+    }
+
+    /** An instance that starts or ends may have no periodic mode, so it only counts itself. */
+    private static double reportingNodes(Observation seen) {
+        return 1
+                + seen.group().instances().stream()
+                        .filter(it ->
+                                !it.id().equals(seen.self().id()) && it.state().mayBeRunning())
+                        .flatMap(it -> it.lifecycle().stream())
+                        .filter(state -> state.isInService() || state.isStandby())
+                        .count();
     }
 
     private void registerRecordingGauges() {

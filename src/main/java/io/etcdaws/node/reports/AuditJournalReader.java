@@ -6,6 +6,7 @@ import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
 import io.etcdaws.platform.os.ChildProcess;
 import io.etcdaws.platform.os.ProgramLocator;
+import io.etcdaws.platform.os.Threads;
 import java.io.BufferedReader;
 import java.io.ByteArrayOutputStream;
 import java.io.Closeable;
@@ -25,7 +26,9 @@ public final class AuditJournalReader implements Closeable {
     /** journalctl's exit code for a failure, and also if no line matches. */
     private static final int NOTHING_FOUND = 1;
 
-    private final ChildProcess journalctl;
+    /** It is no {@link ChildProcess}, because it must still start while this process ends. Without a reader, journalctl ends by itself. */
+    private final Process journalctl;
+
     private final BufferedReader output;
     private final boolean follows;
     private String lastComplaint = "";
@@ -33,9 +36,9 @@ public final class AuditJournalReader implements Closeable {
     /** The cursor is the line's position in the journal. */
     public record Line(String cursor, Instant time, String message) {}
 
-    private AuditJournalReader(ChildProcess journalctl, boolean follows) {
+    private AuditJournalReader(Process journalctl, boolean follows) {
         this.journalctl = journalctl;
-        this.output = journalctl.process().inputReader(StandardCharsets.UTF_8);
+        this.output = journalctl.inputReader(StandardCharsets.UTF_8);
         this.follows = follows;
     }
 
@@ -62,7 +65,7 @@ public final class AuditJournalReader implements Closeable {
         ProcessBuilder command = new ProcessBuilder(arguments).redirectErrorStream(true);
         command.environment().keySet().retainAll(environment.keySet());
         command.environment().putAll(environment);
-        return new AuditJournalReader(ChildProcess.start(command), follows);
+        return new AuditJournalReader(command.start(), follows);
     }
 
     /** Empty at the end. */
@@ -73,9 +76,10 @@ public final class AuditJournalReader implements Closeable {
             }
             lastComplaint = text;
         }
-        int code = journalctl
-                .await(Duration.ofSeconds(10), "Check systemd-journald")
-                .exitCode();
+        if (!Threads.endsWithin(journalctl.onExit(), Duration.ofSeconds(10))) {
+            throw new IOException("journalctl does not end. Check systemd-journald");
+        }
+        int code = journalctl.exitValue();
         if (code == 0 || (code == NOTHING_FOUND && !follows && lastComplaint.isEmpty())) {
             return Optional.empty();
         }
@@ -110,6 +114,6 @@ public final class AuditJournalReader implements Closeable {
 
     @Override
     public void close() {
-        journalctl.close();
+        journalctl.toHandle().destroyForcibly();
     }
 }

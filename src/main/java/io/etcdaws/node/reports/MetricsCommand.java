@@ -12,7 +12,7 @@ import io.etcdaws.platform.cli.Option;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** Sends the metrics for the alarms to CloudWatch. It runs outside periodic mode, so that it also reports a dead periodic mode. */
+/** Shows the metrics for the alarms, or sends them to CloudWatch once. */
 public final class MetricsCommand implements MutatingCommand<MetricsCommand.Plan> {
     private static final Option<Boolean> PRINT = Option.flag("--print", "Print the metrics instead of sending them.");
 
@@ -32,7 +32,7 @@ public final class MetricsCommand implements MutatingCommand<MetricsCommand.Plan
     public CommandUsage usage() {
         return CommandUsage.of(
                         "metrics",
-                        "Send the metrics for the alarms to CloudWatch. etcd-aws-metrics.timer runs this every minute.")
+                        "Send the metrics for the alarms to CloudWatch once. After setup --metrics, periodic mode sends them every minute.")
                 .withDetails(
                         "Asks periodic mode (ETCD_AWS_MANAGEMENT_ADDRESS, default 127.0.0.1:2378) and etcd"
                                 + " (ETCD_LISTEN_METRICS_URLS, also from /etc/etcd-aws/etcd.env; default http://127.0.0.1:2381). The namespace is etcd-aws, and the"
@@ -41,7 +41,7 @@ public final class MetricsCommand implements MutatingCommand<MetricsCommand.Plan
                                 + " With TLS, CertificateDays is the days until the"
                                 + " first certificate expires. DatabaseUsed is the part of etcd's quota that its database has used, in percent."
                                 + " DataVolumeUsed is the used part of the file system of ETCD_AWS_ETCD_DATA_DIR (default /var/lib/etcd), in percent.",
-                        "If etcd-aws audit listens at METRICS_SOCKET, the launcher lets that process send the metrics, and starts no Java.",
+                        "Nodes is the number of nodes that should report. An alarm compares it with the number of reports.",
                         "Exit codes: 0 success, 1 failure, 2 wrong usage.")
                 .withOptions(PRINT)
                 .withExample("metrics --print", "Show what the alarms see of this node.");

@@ -1,69 +1,60 @@
 package io.etcdaws.node.reports;
 
 import io.etcdaws.platform.CommandFailedException;
-import io.etcdaws.platform.aws.AwsCallException;
 import io.etcdaws.platform.aws.AwsClients;
 import io.etcdaws.platform.aws.CloudWatchMetrics;
-import io.etcdaws.platform.os.AtExit;
-import java.io.IOException;
+import io.etcdaws.platform.os.Threads;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Does the work of {@link MetricsCommand} in the process of the audit log, with the variables of the unit that asks.
- *
- * <p>It has no clock. The timer of the metrics stays the only one, in every release, so no upgrade or rollback sends a minute twice.
- */
+/** Sends the metrics for the alarms once a minute. A failure costs only that minute. */
 final class MetricsSender {
-    private final UnitEnvironment own;
+    private static final Duration MINUTE = Duration.ofMinutes(1);
+
+    private final UnitEnvironment environment;
     private final AlarmMetricsReader reader;
     private final AwsClients aws;
+    private final Consumer<String> warnings;
     private @Nullable CloudWatchMetrics cloudWatch;
+    private List<String> warned = List.of();
 
-    /** Takes the lines that {@link MetricsSocket} describes. */
-    interface Answer {
-        /** Fails if the launcher has stopped waiting. */
-        void write(String line) throws IOException;
-    }
-
-    MetricsSender(UnitEnvironment own, AlarmMetricsReader reader, AwsClients aws) {
-        this.own = own;
+    MetricsSender(UnitEnvironment environment, AlarmMetricsReader reader, AwsClients aws, Consumer<String> warnings) {
+        this.environment = environment;
         this.reader = reader;
         this.aws = aws;
+        this.warnings = warnings;
     }
 
-    void send(UnitEnvironment asking, Answer answer) throws IOException {
-        List<String> differences = own.differencesInWayToAws(asking);
-        if (!differences.isEmpty()) {
-            answer.write("etcd-aws-audit.service runs with another value of " + String.join(", ", differences)
-                    + ". If you have changed that setting, restart that unit");
-            return;
+    /** Returns the time until the next middle of a minute. Each period of CloudWatch then has one report of each node, also across a restart. */
+    static Duration untilDue(Instant now) {
+        return MINUTE.minusMillis(Math.floorMod(now.toEpochMilli() - MINUTE.toMillis() / 2, MINUTE.toMillis()));
+    }
+
+    void sendUntil(CompletableFuture<?> stop) {
+        while (!Threads.endsWithin(stop, untilDue(Threads.wallClock()))) {
+            send();
+            Threads.endsWithin(stop, Duration.ofSeconds(1)); // A wait may end a moment early by the wall clock.
         }
+    }
+
+    void send() {
+        List<String> problems = new ArrayList<>();
         try {
-            measureAndSend(asking.group(), asking, answer);
-        } catch (CommandFailedException | AwsCallException e) {
-            answer.write(String.valueOf(e.getMessage()));
+            Map<String, Long> metrics = reader.read(environment, problems::add);
+            if (cloudWatch == null) {
+                cloudWatch = new CloudWatchMetrics(aws);
+            }
+            cloudWatch.put(environment.group(), metrics);
+        } catch (CommandFailedException | RuntimeException e) {
+            problems.add("cannot send the metrics to CloudWatch; trying again each minute: " + e.getMessage());
         }
-    }
-
-    private void measureAndSend(String group, UnitEnvironment asking, Answer answer) throws IOException {
-        List<String> warnings = new ArrayList<>();
-        Map<String, Long> metrics = reader.read(asking, warnings::add);
-        if (cloudWatch == null) {
-            cloudWatch = new CloudWatchMetrics(aws);
-        }
-        if (AtExit.hasBegun()) {
-            answer.write("etcd-aws-audit.service is stopping");
-            return;
-        }
-        // A launcher that has stopped waiting sends this minute itself. This line then fails.
-        answer.write("sending");
-        for (String warning : warnings) {
-            answer.write(warning);
-        }
-        cloudWatch.put(group, metrics);
-        answer.write("sent");
+        problems.stream().filter(it -> !warned.contains(it)).forEach(warnings);
+        warned = problems;
     }
 }

@@ -106,6 +106,9 @@ public record SetupPlanner(SetupHost host, SetupOptions options, boolean takenOv
         ProxySetup.Plan proxy = new ProxySetup(host, options).plan(hasEtcd, dryRun);
         UnitPlanner unitPlanner = new UnitPlanner(host, options, takenOver, hasEtcd);
         SystemdUnits units = SystemdUnits.of(options, tls, proxy.forwarder(), unitPlanner.copiesEtcdUnit());
+        if (!units.enabled().contains(SystemdUnits.REPORTS) && host.systemd().isEnabled(SystemdUnits.REPORTS)) {
+            units = units.without(SystemdUnits.REPORTS);
+        }
         List<String> copies = copies(tls);
         if (!copies.isEmpty()) {
             units = units.withCopies();

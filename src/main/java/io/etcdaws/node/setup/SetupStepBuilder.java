@@ -249,6 +249,9 @@ public final class SetupStepBuilder {
         if (plan.units().restartsPeriodicMode(changed)) {
             systemd.restart(SystemdUnits.PERIODIC, undoLog);
         }
+        if (plan.units().restartsReports(changed)) {
+            systemd.restart(SystemdUnits.REPORTS, undoLog);
+        }
         systemd.start(plan.units().enabled(), undoLog);
     }
 

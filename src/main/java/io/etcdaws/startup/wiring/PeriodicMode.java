@@ -324,6 +324,6 @@ public final class PeriodicMode extends AbstractBehavior<PeriodicMode.Command> {
                 result.completeExceptionally(failure);
             }
         });
-        return Behaviors.stopped();
+        return Behaviors.ignore(); // The last audit lines still need the actor system.
     }
 }

@@ -6,7 +6,9 @@ import io.etcdaws.membership.round.Reconciler;
 import io.etcdaws.membership.round.RunResult;
 import io.etcdaws.membership.round.ports.RoundListener;
 import io.etcdaws.model.ObservationText;
+import io.etcdaws.node.reports.CloudWatchReports;
 import io.etcdaws.platform.ExitCode;
+import io.etcdaws.platform.aws.AwsClients;
 import io.etcdaws.platform.config.CommandLineOverrides;
 import io.etcdaws.platform.config.Settings;
 import io.etcdaws.platform.etcd.client.HttpEtcdClient;
@@ -32,7 +34,7 @@ public final class ReconcilerRunner {
 
     private static final Duration TIME_TO_STOP = Duration.ofSeconds(5);
 
-    /** For a membership change when a signal arrives. The process exits within 5 s. */
+    /** For a membership change when a signal arrives. The process exits within 5 s, or 8 s if CloudWatch is slow. */
     private static final Duration TIME_TO_FINISH = Duration.ofSeconds(3);
 
     private static final Duration TIME_TO_STOP_BY_SIGNAL = Duration.ofMillis(1500);
@@ -49,7 +51,7 @@ public final class ReconcilerRunner {
                         new OpenConditions(),
                         EarlierBackupSearch.of(settings, context.getSystem()))
                 .reconciler(Optional.empty(), result));
-        return run(settings.start(reconciler), new Reconciler.Finish(), false, result);
+        return run(settings.start(reconciler), new Reconciler.Finish(), false, result, () -> {});
     }
 
     /** Runs periodic mode until a signal ends it. A reload reads the settings again from the same sources. */
@@ -59,16 +61,19 @@ public final class ReconcilerRunner {
         ActorSystem<PeriodicMode.Command> system =
                 settings.start(PeriodicAssembly.behavior(overrides, environment, settings, result));
         Signal.handle(new Signal("HUP"), _ -> system.tell(new PeriodicMode.Reload()));
-        return run(system, new PeriodicMode.Stop(), true, result);
+        CloudWatchReports reports =
+                CloudWatchReports.start(environment, () -> new AwsClients(system, settings.aws()), log::warn);
+        return run(system, new PeriodicMode.Stop(), true, result, reports::close);
     }
 
-    /** Waits for the end of the run. With {@code untilSignal}, a signal is the normal end. */
+    /** Waits for the end of the run. With {@code untilSignal}, a signal is the normal end. The last step can still use the system. */
     private static <C> RunResult run(
-            ActorSystem<C> system, C stop, boolean untilSignal, CompletableFuture<RunResult> result) throws Exception {
+            ActorSystem<C> system, C stop, boolean untilSignal, CompletableFuture<RunResult> result, Runnable lastStep)
+            throws Exception {
         system.getWhenTerminated()
                 .whenComplete((_, _) -> result.completeExceptionally(
                         new IllegalStateException("the actor system stopped unexpectedly")));
-        Thread hook = new Thread(() -> endBySignal(system, stop, untilSignal, result), "end-by-signal");
+        Thread hook = new Thread(() -> endBySignal(system, stop, untilSignal, result, lastStep), "end-by-signal");
         Runtime.getRuntime().addShutdownHook(hook);
         try {
             return result.get();
@@ -76,6 +81,7 @@ public final class ReconcilerRunner {
             Settings.throwIfPekkoIsMisconfigured(e);
             throw e;
         } finally {
+            lastStep.run();
             removeHook(hook);
             system.terminate();
             boolean stopped = Threads.endsWithin(system.getWhenTerminated().toCompletableFuture(), TIME_TO_STOP);
@@ -95,7 +101,11 @@ public final class ReconcilerRunner {
     }
 
     private static <C> void endBySignal(
-            ActorSystem<C> system, C stop, boolean untilSignal, CompletableFuture<RunResult> result) {
+            ActorSystem<C> system,
+            C stop,
+            boolean untilSignal,
+            CompletableFuture<RunResult> result,
+            Runnable lastStep) {
         log.info("stopping after a signal");
         system.tell(stop);
         if (!Threads.endsWithin(result, TIME_TO_FINISH)) {
@@ -103,6 +113,7 @@ public final class ReconcilerRunner {
                     "stopping before the current change has finished, after {}; the next run checks its result",
                     ObservationText.duration(TIME_TO_FINISH));
         }
+        lastStep.run();
         system.terminate();
         Threads.endsWithin(system.getWhenTerminated().toCompletableFuture(), TIME_TO_STOP_BY_SIGNAL);
         if (untilSignal) {

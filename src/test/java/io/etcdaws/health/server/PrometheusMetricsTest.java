@@ -25,6 +25,9 @@ import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.aws.Instance;
+import io.etcdaws.model.aws.InstanceState;
+import io.etcdaws.platform.config.Defaults;
 import io.etcdaws.platform.etcd.credentials.Credentials.Expiry;
 import io.etcdaws.platform.jobs.OpenConditions;
 import java.time.Duration;
@@ -34,6 +37,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class PrometheusMetricsTest {
     private final HandClock clock = new HandClock();
@@ -50,6 +55,27 @@ class PrometheusMetricsTest {
         assertEquals(Samples.T0.getEpochSecond() + 120.0, samples.get("etcd_aws_restorable_from_timestamp_seconds"));
         assertEquals(Samples.T0.getEpochSecond() + 180.0, samples.get("etcd_aws_restorable_to_timestamp_seconds"));
         assertEquals(1, samples.get("etcd_aws_condition{kind=\"recording_behind\"}"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "InService, RUNNING, 2",
+        "InService, UNDESCRIBED, 2",
+        "Standby, RUNNING, 2",
+        "Standby, STOPPED, 1",
+        "Pending:Wait, RUNNING, 1",
+        "Terminating:Wait, RUNNING, 1",
+        "Warmed:Running, RUNNING, 1"
+    })
+    void anotherNodeMustReportWhileItRunsInServiceOrOnStandby(String lifecycle, InstanceState state, double nodes) {
+        Instance self = Samples.instance("i-0000000a", "10.0.0.1", "Pending:Wait", InstanceState.RUNNING);
+        Instance other = Samples.instance("i-0000000b", "10.0.0.2", lifecycle, state);
+
+        ended(converged(Defaults.of(healthy())
+                .with("group.instances", List.of(self, other))
+                .build()));
+
+        assertEquals(nodes, scrape().get("etcd_aws_reporting_nodes"));
     }
 
     @Test

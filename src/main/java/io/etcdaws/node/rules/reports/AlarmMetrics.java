@@ -39,6 +39,9 @@ public final class AlarmMetrics {
                 "Converged",
                 oneIf(values(etcdAwsPage, "etcd_aws_since_(converged|new_voter)_seconds")
                         .anyMatch(seconds -> seconds <= CONVERGED_WITHIN.toSeconds())));
+        values(etcdAwsPage, "etcd_aws_reporting_nodes")
+                .findFirst()
+                .ifPresent(nodes -> metrics.put("Nodes", (long) nodes));
         values(etcdAwsPage, BACKUP_CONDITIONS).max().ifPresent(worst -> metrics.put("BackedUp", oneIf(worst <= 0)));
         values(etcdAwsPage, "etcd_aws_condition\\{kind=\"data_differs\"\\}")
                 .max()

@@ -10,6 +10,8 @@ public final class NodePaths {
     public static final String CONFIGURATION = "/etc/etcd-aws";
     public static final String SETTINGS = CONFIGURATION + "/etcd-aws.env";
     public static final String ETCD_SETTINGS = CONFIGURATION + "/etcd.env";
+    public static final String AUDIT_SETTINGS = CONFIGURATION + "/audit.env";
+    public static final String METRICS_SETTINGS = CONFIGURATION + "/metrics.env";
     public static final String PKI = CONFIGURATION + "/pki";
     public static final String STATE = "/var/lib/etcd-aws";
     public static final String PERIODIC_LOCK = STATE + "/etcd-peers.periodic";

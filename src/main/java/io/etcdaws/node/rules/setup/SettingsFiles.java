@@ -13,6 +13,9 @@ public final class SettingsFiles {
     /** The setting that names a second log group. */
     public static final String AUDIT_LOG_COPY = "AUDIT_LOG_COPY";
 
+    /** The variable that turns the metrics on. The package's script writes it, too. */
+    public static final String SEND_METRICS = "SEND_METRICS";
+
     private static final String DROP_IN_HEADER = "# Written by etcd-aws setup, which replaces it.\n";
 
     private SettingsFiles() {}
@@ -22,15 +25,16 @@ public final class SettingsFiles {
         Map<String, String> files = new LinkedHashMap<>();
         files.put(NodePaths.SETTINGS, ofEtcdAws(options, tls, forwarder));
         files.put(NodePaths.ETCD_SETTINGS, ofEtcd(options, tls));
-        files.put(
-                NodePaths.CONFIGURATION + "/metrics.env",
-                new EnvironmentFileBuilder()
-                        .set("ETCD_AWS_GROUP_NAME", options.group().orElse(""))
-                        .text());
+        EnvironmentFileBuilder metrics = new EnvironmentFileBuilder()
+                .set("ETCD_AWS_GROUP_NAME", options.group().orElse(""));
+        if (options.wantsMetrics()) {
+            metrics.set(SEND_METRICS, "true");
+        }
+        files.put(NodePaths.METRICS_SETTINGS, metrics.text());
         EnvironmentFileBuilder audit = new EnvironmentFileBuilder()
                 .set("ETCD_AWS_AUDIT_LOG", options.auditLog().orElse(""));
         options.setting(AUDIT_LOG_COPY).ifPresent(group -> audit.set(AUDIT_LOG_COPY, group));
-        files.put(NodePaths.CONFIGURATION + "/audit.env", audit.text());
+        files.put(NodePaths.AUDIT_SETTINGS, audit.text());
         return files;
     }
 

@@ -17,6 +17,10 @@ public record SystemdUnits(List<String> copied, List<String> enabled, List<Strin
     public static final String ETCD = "etcd.service";
     public static final String DROP_IN = "etcd.service.d/etcd-aws.conf";
     public static final String PERIODIC = "etcd-aws.service";
+
+    /** Sends the audit log and the metrics of a node without periodic mode. */
+    public static final String REPORTS = "etcd-aws-audit.service";
+
     public static final String HAPROXY = "etcd-aws-proxy.service";
 
     /** The release of etcd has no unit, so it needs a copy of ours. Debian's package has one. */
@@ -32,9 +36,11 @@ public record SystemdUnits(List<String> copied, List<String> enabled, List<Strin
             enabled.add(ETCD);
         }
         enabled.addAll(forwarder.units());
-        addIf(options.wantsMetrics(), enabled, "etcd-aws-metrics.timer");
         addIf(tls.isOn(), enabled, "etcd-aws-certificates.timer");
-        addIf(options.auditLog().isPresent(), enabled, "etcd-aws-audit.service");
+        addIf(
+                options.role() == NodeRole.ONCE && (options.auditLog().isPresent() || options.wantsMetrics()),
+                enabled,
+                REPORTS);
         addIf(options.setting(MetadataGuard.SETTING).isPresent(), enabled, MetadataGuard.UNIT);
         return new SystemdUnits(List.copyOf(copied), List.copyOf(enabled), List.copyOf(disabled));
     }
@@ -47,6 +53,14 @@ public record SystemdUnits(List<String> copied, List<String> enabled, List<Strin
                 disabled);
     }
 
+    /** The same with a unit that an earlier run has enabled, and that must stop. */
+    public SystemdUnits without(String unit) {
+        return new SystemdUnits(
+                copied,
+                enabled,
+                Stream.concat(disabled.stream(), Stream.of(unit)).toList());
+    }
+
     private static void addIf(boolean wanted, List<String> units, String unit) {
         if (wanted) {
             units.add(unit);
@@ -57,8 +71,18 @@ public record SystemdUnits(List<String> copied, List<String> enabled, List<Strin
     public boolean restartsPeriodicMode(Collection<String> changed) {
         return enabled.contains(PERIODIC)
                 && (changed.contains(NodePaths.SETTINGS)
+                        || changesReports(changed)
                         || changed.contains(NodePaths.SNAPSHOTS_DROP_IN)
                         || changed.contains(NodePaths.UNITS + "/" + PERIODIC));
+    }
+
+    /** The same for the unit that sends the reports in its place. */
+    public boolean restartsReports(Collection<String> changed) {
+        return enabled.contains(REPORTS) && changesReports(changed);
+    }
+
+    private static boolean changesReports(Collection<String> changed) {
+        return changed.contains(NodePaths.AUDIT_SETTINGS) || changed.contains(NodePaths.METRICS_SETTINGS);
     }
 
     /** What the operator must know if etcd keeps running after these files have changed. */

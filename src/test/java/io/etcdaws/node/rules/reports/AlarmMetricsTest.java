@@ -17,6 +17,11 @@ class AlarmMetricsTest {
     }
 
     @Test
+    void theNodesThatShouldReportAreCounted() {
+        assertEquals(3, ofEtcdAws("etcd_aws_reporting_nodes 3.0").get("Nodes"));
+    }
+
+    @Test
     void silenceIsReportedAsZero() {
         assertEquals(Map.of("Ready", 0L, "HasLeader", 0L, "Converged", 0L), AlarmMetrics.of(false, "", "", NOW));
     }

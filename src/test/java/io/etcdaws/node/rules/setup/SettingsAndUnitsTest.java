@@ -28,7 +28,10 @@ class SettingsAndUnitsTest {
 
         assertEquals(stored, options.toStore(options.etcdChecksum()));
         for (var file : SettingsFiles.of(options, tls, ProxyForwarder.NONE).entrySet()) {
-            assertEquals(Files.readString(root.resolve(file.getKey().substring(1))), file.getValue(), file.getKey());
+            assertEquals(
+                    Files.readString(root.resolve(file.getKey().substring(1))),
+                    file.getValue().replace("SEND_METRICS=true\n", ""),
+                    file.getKey());
         }
     }
 
@@ -98,12 +101,7 @@ class SettingsAndUnitsTest {
                                 "etcd.service",
                                 "etcd.service.d/etcd-aws.conf",
                                 "etcd.service.d/etcd-aws-restrict.conf"),
-                        List.of(
-                                "etcd-aws.service",
-                                "etcd.service",
-                                "etcd-aws-metrics.timer",
-                                "etcd-aws-certificates.timer",
-                                "etcd-aws-audit.service"),
+                        List.of("etcd-aws.service", "etcd.service", "etcd-aws-certificates.timer"),
                         List.of()),
                 SystemdUnits.of(
                         options("--metrics --audit-log a"), TlsMode.SEPARATE_AUTHORITIES, ProxyForwarder.NONE, true));
@@ -128,6 +126,21 @@ class SettingsAndUnitsTest {
         assertEquals(List.of("etcd.service"), once.enabled());
         assertEquals(List.of("etcd-aws.service"), once.disabled());
         assertFalse(once.restartsPeriodicMode(List.of(NodePaths.SETTINGS)));
+    }
+
+    @Test
+    void theReportsHaveAProcessOfTheirOwnOnlyWithoutPeriodicMode() {
+        for (String report : List.of("--metrics", "--audit-log a")) {
+            SystemdUnits once =
+                    SystemdUnits.of(options("--role once " + report), TlsMode.OFF, ProxyForwarder.NONE, false);
+            SystemdUnits member = SystemdUnits.of(options(report), TlsMode.OFF, ProxyForwarder.NONE, false);
+
+            assertEquals(List.of("etcd.service", SystemdUnits.REPORTS), once.enabled());
+            for (String file : List.of(NodePaths.AUDIT_SETTINGS, NodePaths.METRICS_SETTINGS)) {
+                assertTrue(once.restartsReports(List.of(file)) && member.restartsPeriodicMode(List.of(file)));
+                assertFalse(member.restartsReports(List.of(file)));
+            }
+        }
     }
 
     @Test
