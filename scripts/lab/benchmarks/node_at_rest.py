@@ -1,7 +1,6 @@
-"""The row `rest` of scripts/benchmark: all processes of etcd-aws on a member that sends its audit log and its metrics."""
+"""The row `rest` of scripts/benchmark: all processes of etcd-aws on a member that records its changes, and sends its audit log and its metrics."""
 
 import argparse
-import contextlib
 import json
 import os
 import re
@@ -16,11 +15,13 @@ from statistics import mean
 
 from werkzeug import Request, Response
 
+from benchmarks.grpc_load import Client
+from benchmarks.keeping_up import Backup, puts
 from benchmarks.lab import JAVA, Lab, Program
-from benchmarks.rows import Row
+from benchmarks.rows import Row, measure
 from emulators.cloudwatch_cbor import PATH, PROTOCOL, decode
 from server import listen, serve
-from support import JAR, LAUNCHER, wait_until, write
+from support import ETCD_OF_NEW_STACKS, JAR, LAUNCHER, wait_until, write
 from tools import releases
 
 WARM_UP_MINUTES = 2
@@ -44,19 +45,15 @@ class CloudWatch:
         return Response(b"" if is_metrics else b"{}", headers=PROTOCOL | {"x-amzn-RequestId": "1"})
 
 
-def proportional_memory(process: int, with_children: bool = False) -> float:
+def proportional_memory(process: int) -> float:
     """The PSS in MB."""
-    with contextlib.suppress(OSError, IndexError):  # it has ended
-        own = int(re.findall(r"(?m)^Pss: +(\d+)", Path(f"/proc/{process}/smaps_rollup").read_text())[0]) / 1024
-        children = Path(f"/proc/{process}/task/{process}/children").read_text().split() if with_children else []
-        return own + sum(proportional_memory(int(child), with_children) for child in children)
-    return 0
+    return int(re.findall(r"(?m)^Pss: +(\d+)", Path(f"/proc/{process}/smaps_rollup").read_text())[0]) / 1024
 
 
 class Node:
     """Runs what the units of one release run. It has its own copy of Java, because PSS divides a page among all processes that map it."""
 
-    def __init__(self, lab: Lab, name: str, launcher: Path, jar: Path, instance: dict[str, str], port: int, cloudwatch: CloudWatch) -> None:
+    def __init__(self, lab: Lab, name: str, launcher: Path, jar: Path, instance: dict[str, str], port: int, cloudwatch: CloudWatch, bucket: str) -> None:
         self.name, self.launcher = name, launcher
         home = lab.work / name
         shutil.copytree(JAVA, home / "java", ignore=shutil.ignore_patterns("jmods", "src.zip"))
@@ -64,7 +61,7 @@ class Node:
         write(home / "journalctl", f"#!/bin/bash\n[[ $* != *--follow* ]] || exec sleep infinity\necho '{line}'\n", 0o755)
         address = f"{instance['address']}:{port}"
         common = lab.environment(instance) | {
-            "ETCD_AWS_JAVA_HOME": f"{home}/java", "JVM_JAR": str(jar), "JVM_ARCHIVE": f"{home}/archive", "PATH": f"{home}:/usr/bin:/bin",
+            "ETCD_AWS_JAVA_HOME": f"{home}/java", "JVM_JAR": str(jar), "JVM_ARCHIVE": f"{home}/archive", "PATH": f"{home}:{os.environ[ETCD_OF_NEW_STACKS]}/bin:/usr/bin:/bin",
             "ETCD_AWS_MANAGEMENT_ADDRESS": address, "ETCD_AWS_PEERS_FILE_PATH": f"{home}/peers",
         }  # fmt: skip
         del common["AWS_CA_BUNDLE"]  # a node has only the trust store of Java
@@ -75,8 +72,16 @@ class Node:
             "ETCD_LISTEN_METRICS_URLS": f"http://{instance['address']}:2379",
         }  # fmt: skip
         self.log = lab.stack.enter_context((lab.work / f"{name}.log").open("wb"))
-        self.periodic = Program(self.start(lab, [], common), f"http://{address}/metrics")
-        self.audit = Program(self.start(lab, ["audit"], self.reports), "")
+        periodic = common | {"ETCD_AWS_SNAPSHOT_LOCATION": f"s3://backups/{name}", "ETCD_AWS_SNAPSHOT_ENDPOINT": bucket, "ETCD_AWS_ETCD_DATA_DIR": instance["data"]}
+        # The last release has a process for the audit log, and a timer for the metrics.
+        self.has_timer = "METRICS_SOCKET" in launcher.read_text()
+        if not self.has_timer:
+            write(home / "audit.env", f"ETCD_AWS_AUDIT_LOG=/{name}\n")
+            write(home / "metrics.env", f"SEND_METRICS=true\nETCD_AWS_GROUP_NAME={name}\nETCD_LISTEN_METRICS_URLS=http://{instance['address']}:2379\n")
+            periodic |= {"REPORT_SETTINGS": str(home), "STATE_DIRECTORY": str(home)}
+            periodic |= dict.fromkeys(("AWS_ENDPOINT_URL_CLOUDWATCH", "AWS_ENDPOINT_URL_CLOUDWATCH_LOGS"), cloudwatch.url)
+        self.periodic = Program(self.start(lab, [], periodic), f"http://{address}/metrics")
+        self.programs = [self.periodic, *([Program(self.start(lab, ["audit"], self.reports), "")] if self.has_timer else [])]
         self.periodic.await_rounds(2, 120)
         wait_until(lambda: cloudwatch.calls[f"/{name}"], "the audit line has arrived")
 
@@ -87,47 +92,42 @@ class Node:
         return process
 
     def memory(self) -> float:
-        return sum(proportional_memory(each.process.pid) for each in (self.periodic, self.audit))
+        return sum(proportional_memory(each.process.pid) for each in self.programs)
 
-    def minute(self) -> dict[str, float]:
-        """Sends the metrics, as the timer does, and waits for the next minute. Returns the CPU time of each command, and the peak of the memory."""
-        end, periodic, audit, peak = time.monotonic() + 60, self.periodic.cpu(), self.audit.cpu(), 0.0
-        metrics = subprocess.Popen([self.launcher, "metrics"], env=self.reports, stdout=self.log, stderr=self.log)
-        while not (ended := os.wait4(metrics.pid, os.WNOHANG))[0]:
-            peak = max(peak, self.memory() + proportional_memory(metrics.pid, with_children=True))
-            time.sleep(0.02)
-        metrics.returncode = os.waitstatus_to_exitcode(ended[1])
-        assert metrics.returncode == 0, f"{self.name} has not sent its metrics"
+    def cpu(self) -> float:
+        return sum(each.cpu() for each in self.programs)
+
+    def minute(self) -> tuple[float, float]:
+        """Waits for a minute, in which the metrics are sent. Returns the CPU time, and the peak of the memory."""
+        end, cpu, peak = time.monotonic() + 60, -self.cpu(), 0.0
+        if self.has_timer:
+            cpu += measure([str(self.launcher), "metrics"], self.reports).cpu
         while time.monotonic() < end:
             peak = max(peak, self.memory())
             time.sleep(0.25)
-        used = {"periodic mode": self.periodic.cpu() - periodic, "audit": self.audit.cpu() - audit, "metrics": ended[2].ru_utime + ended[2].ru_stime}
-        return used | {"peak": peak}
+        return cpu + self.cpu(), peak
 
 
 def rest(lab: Lab, options: argparse.Namespace) -> list[Row]:
-    """Runs this jar and the last release at the same time. Each repetition is a minute."""
+    """Runs this jar and the last release at the same time, while a client writes once a second. Each repetition is a minute."""
     released = releases.last().built()
-    instances = lab.group(3)
-    lab.etcds(instances)
+    bucket, (instance,) = lab.bucket(), lab.group(1)
+    lab.etcds([instance])
     cloudwatch = CloudWatch(lab)
     nodes = [
-        Node(lab, "program", LAUNCHER, JAR, instances[0], 2400, cloudwatch),
-        Node(lab, "reference", released / "scripts/etcd-aws", released / "target/etcd-aws.jar", instances[0], 2401, cloudwatch),
+        Node(lab, "program", LAUNCHER, JAR, instance, 2400, cloudwatch, bucket),
+        Node(lab, "reference", released / "scripts/etcd-aws", released / "target/etcd-aws.jar", instance, 2401, cloudwatch, bucket),
     ]
     minutes = WARM_UP_MINUTES + options.repetitions
     with ThreadPoolExecutor() as pool:
+        writing = pool.submit(Client(instance["address"]).write, puts(100), 1, 60 * minutes)
         measured = [list(pool.map(Node.minute, nodes)) for _ in range(minutes)][WARM_UP_MINUTES:]
-    assert all(cloudwatch.calls[node.name] == minutes for node in nodes), f"each must send {minutes} minutes: {cloudwatch.calls}"
-    cpu, peaks, cpu_details, memory_details = [], [], [], []
-    for node, own in zip(nodes, zip(*measured, strict=True), strict=True):
-        parts = {command: mean(minute[command] for minute in own) for command in ("periodic mode", "audit", "metrics")}
-        cpu.append(sum(parts.values()))
-        cpu_details.append(f"{node.name} {cpu[-1]:.2f} s: " + ", ".join(f"{command} {seconds:.2f}" for command, seconds in parts.items()))
-        peaks.append(max(minute["peak"] for minute in own))
-        periodic, audit = (proportional_memory(each.process.pid) for each in (node.periodic, node.audit))
-        memory_details.append(f"{node.name} {peaks[-1]:.0f} MB; at the end: periodic mode {periodic:.0f}, audit {audit:.0f}")
+    for node in nodes:
+        assert cloudwatch.calls[node.name] >= minutes, f"each must send {minutes} minutes: {cloudwatch.calls}"
+        assert Backup(bucket, node.name).revision() > len(writing.result()) - 10, f"{node.name} does not record"
+    cpu, old_cpu = (mean(seconds for seconds, _ in own) for own in zip(*measured, strict=True))
+    peak, old_peak = (max(memory for _, memory in own) for own in zip(*measured, strict=True))
     return [
-        Row("all processes at rest, CPU time in a minute", cpu[0], "s", ". ".join(cpu_details)),
-        Row("all processes at rest, peak of PSS", peaks[0], "MB", ". ".join(memory_details)),
+        Row("all processes at rest, CPU time in a minute", cpu, "s", f"last release {old_cpu:.2f} s"),
+        Row("all processes at rest, peak of PSS", peak, "MB", f"last release {old_peak:.0f} MB", target=150),
     ]

@@ -4,11 +4,13 @@ import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.cli.CommandRunner;
 import io.etcdaws.platform.cli.ProcessExit;
 import io.etcdaws.platform.cli.Terminal;
+import io.etcdaws.platform.config.ConfigurationException;
 import io.etcdaws.platform.os.ChildProcess;
 import io.etcdaws.startup.wiring.CommandRegistry;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 
 /** Starts etcd-aws. */
 public final class Main {
@@ -27,7 +29,19 @@ public final class Main {
         ChildProcess.startWithoutHelper();
         Relaunch.run(List.of(arguments)).ifPresent(System::exit);
         UnsafeWarning.suppress();
-        ProcessExit.exit(run(System.getenv(), arguments), TIME_FOR_HOOKS);
+        ProcessExit.exit(runWithSettings(arguments), TIME_FOR_HOOKS);
+    }
+
+    private static ExitCode runWithSettings(String... arguments) {
+        Consumer<String> say = line -> Terminal.ofProcess().errors().println("etcd-aws: " + line);
+        Map<String, String> environment;
+        try {
+            environment = SettingsFile.load(List.of(arguments), say);
+        } catch (ConfigurationException e) {
+            say.accept(String.valueOf(e.getMessage()));
+            return ExitCode.CONFIGURATION;
+        }
+        return run(environment, arguments);
     }
 
     static ExitCode run(Map<String, String> environment, String... arguments) {

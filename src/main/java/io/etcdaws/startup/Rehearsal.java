@@ -3,6 +3,7 @@ package io.etcdaws.startup;
 import io.etcdaws.node.certificates.X509Codec;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.cli.ProcessExit;
+import io.etcdaws.platform.config.EnvironmentFile;
 import io.etcdaws.platform.http.JdkHttpCaller;
 import io.etcdaws.platform.os.AtExit;
 import io.etcdaws.platform.os.ChildProcess;
@@ -49,6 +50,7 @@ public final class Rehearsal {
         Path peersFile = directory.resolve("etcd-peers");
         Path keys = createKey(directory);
         require(X509Codec.key(X509Codec.newKey()).isPresent(), "a key of a node can be read");
+        require(EnvironmentFile.soundVariables("A=1\n").size() == 1, "settings can be read");
         RehearsalServer rehearsalServer = new RehearsalServer();
         String aws = "https://localhost:" + rehearsalServer.serveApis(keys, PASSWORD);
         System.setProperty("javax.net.ssl.trustStore", keys.toString());

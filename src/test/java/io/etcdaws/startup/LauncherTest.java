@@ -6,8 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.model.advice.ShellCommand;
+import io.etcdaws.platform.config.ConfigurationException;
 import io.etcdaws.platform.config.EnvironmentFile;
 import io.etcdaws.platform.config.UserPathCheck;
+import io.etcdaws.platform.os.ProcessVariables;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -30,7 +32,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Runs scripts/etcd-aws with the real parser of the settings, and with a program that only prints its environment. */
+/** Runs scripts/etcd-aws with the real parser of the settings, and with a program that only prints its variables. */
 @Tag("thorough")
 final class LauncherTest {
     private static final String SIZE = "gr\u00f6\u00dfe";
@@ -42,13 +44,38 @@ final class LauncherTest {
 
     private record Result(int code, List<String> variables, String errors) {}
 
+    static final class PrintVariables {
+        public static void main(String[] arguments) {
+            try {
+                Map<String, String> all = SettingsFile.load(List.of(arguments), System.err::println);
+                all.put("ENDPOINT_OF_SDK", System.getProperty("aws.endpointUrlS3", ""));
+                all.put("OPTIONS_OF_JAVA", System.getProperty("options"));
+                all.put(
+                        "OF_ETCD",
+                        ProcessVariables.withoutSettings().keySet().stream()
+                                .filter(it -> it.length() == 1)
+                                .sorted()
+                                .toList()
+                                .toString());
+                all.forEach((name, value) -> System.out.print(name + "=" + value + "\0"));
+            } catch (ConfigurationException e) {
+                System.err.println(e.getMessage());
+                System.exit(2);
+            }
+        }
+
+        private PrintVariables() {}
+    }
+
     @BeforeEach
     void createAJavaThatOnlyTheSettingsName() throws IOException {
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-        script(
-                "jdk/bin/java",
-                "case \"$*\" in *LauncherSettings*) echo parser >&2; exec " + ShellCommand.quote(java)
-                        + " \"$@\";; esac; env -0");
+        script("jdk/bin/java", """
+                all=$*
+                wanted=$1; while [ "$1" != -jar ]; do shift; done
+                jar=$2; shift 2
+                exec %s -XX:TieredStopAtLevel=1 "-Doptions=$all" "$wanted" -cp "$jar" '%s' "$@"
+                """.formatted(ShellCommand.quote(java), PrintVariables.class.getName()));
         Files.writeString(directory.resolve("jdk/release"), "JAVA_VERSION=\"25\"");
         script("bin/setpriv", "shift 4; exec \"$@\"");
         script("bin/systemctl", "echo \"$DROP_IN\"");
@@ -74,9 +101,12 @@ final class LauncherTest {
                 "\r\nA=1\r\n# it's\r\nB=x y\r\n",
                 "  A = 1 \n\texport B='x y'\n",
                 "A=0\nB=\"x y\" \n;B=2\nA=1",
-                "A=\nB=''\nC= \nD=*\nE=$(id) `id`\nF=a#b=c\nG=\" x # y \"\nH=" + SIZE
+                "A=\nB=''\nC= \nD=*\nE=$(id) `id`\nF=a#b=c\nG=\" x # y \"\nH=" + SIZE,
+                "A=x \\\ny\nB='one\nC two'\nhttps_proxy=http://a\nD=" + SIZE,
+                "# c\rA=1\rB=2",
+                "A=a\\b\nB=x 'y'"
             })
-    void takesPlainLinesAsTheParserDoesWithoutStartingIt(String text) throws Exception {
+    void theProgramGetsWhatTheParserReads(String text) throws Exception {
         Result result = launch(text, "--once");
         assertEquals("", result.errors());
         assertHasTheVariablesOf(text, result);
@@ -84,12 +114,48 @@ final class LauncherTest {
 
     @ParameterizedTest
     @ValueSource(
-            strings = {"A=x \\\ny\nB='one\nC two'\nhttps_proxy=http://a\nD=" + SIZE, "# c\rA=1\rB=2", "A=a\\b\nB=x 'y'"
+            strings = {
+                "JVM_OPTIONS=-Da=1 -Db",
+                "JVM_OPTIONS=-Dold\r\n export JVM_OPTIONS = '-Da=1 -Db' \r\n",
+                "JVM_OPTIONS=\"-Da=1 -Db\""
             })
-    void leavesAllOtherFilesToTheParser(String text) throws Exception {
+    void theLauncherTakesTheOptionsOfJava(String text) throws Exception {
         Result result = launch(text, "--once");
-        assertEquals("parser\n", result.errors());
-        assertHasTheVariablesOf(text, result);
+
+        assertEquals("", result.errors());
+        assertTrue(
+                result.variables().stream().anyMatch(it -> it.matches("OPTIONS_OF_JAVA=.* -Da=1 -Db -jar .*")),
+                result::toString);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"JVM_OPTIONS=-Da \\\n -Db", "JVM_OPTIONS='-Da\n-Db'"})
+    void optionsOnSeveralLinesAreNamedAndStopNoStart(String text) throws Exception {
+        Result result = launch(text, "--once");
+
+        assertEquals(0, result.code());
+        assertTrue(result.errors().contains("is not used. Write it on one line"), result::toString);
+    }
+
+    @Test
+    void theSdkGetsTheVariablesOfTheFileAndEtcdDoesNot() throws Exception {
+        environment.put("B", "own");
+
+        assertTrue(launch("A=1\nAWS_ENDPOINT_URL_S3=http://store", "--once")
+                .variables()
+                .containsAll(List.of("ENDPOINT_OF_SDK=http://store", "OF_ETCD=[B]")));
+        environment.put("AWS_ENDPOINT_URL_S3", "http://own");
+        assertTrue(launch("AWS_ENDPOINT_URL=http://all", "--once").variables().contains("ENDPOINT_OF_SDK=http://own"));
+    }
+
+    @Test
+    void aFileThatIsNoTextIsRefusedWithItsCause() throws Exception {
+        environment.putAll(Map.of("ETCD_AWS_JAVA_HOME", directory + "/jdk", "JVM_JAR", directory + "/etcd-aws.jar"));
+        Files.writeString(directory.resolve("env"), "A=1\n", StandardCharsets.UTF_16);
+        assertTrue(shell("scripts/etcd-aws --once").errors().contains("UTF-8"));
+        assertEquals(2, launch("#".repeat(70_000), "--once").code());
+        environment.put("JVM_SETTINGS", directory + "/bin");
+        assertEquals(2, shell("scripts/etcd-aws --once").code());
     }
 
     @ParameterizedTest
@@ -146,15 +212,12 @@ final class LauncherTest {
     @Test
     void aBrokenFileStopsARunButNotTheHelp() throws Exception {
         Result refused = launch("A='open", "--once");
-        assertEquals(
-                new Result(
-                        2,
-                        List.of(""),
-                        "parser\netcd-aws: " + directory + "/env, line 3 has a quote that is not closed\n"),
-                refused);
+        assertEquals(new Result(2, List.of(""), directory + "/env, line 3 has a quote that is not closed\n"), refused);
         assertEquals(0, launch("A='open", "defrag --help").code());
         assertEquals(0, launch("A='open", "--version").code());
         assertEquals(0, launch("A='open", "help snapshot").code());
+        environment.put("JVM_JAR", directory + "/etcd-aws.jar");
+        assertTrue(launch("NO_PROXY=a\nA='open", "certificates").variables().contains("NO_PROXY=a"));
     }
 
     @Test
@@ -192,6 +255,8 @@ final class LauncherTest {
                     launch("JAVA_HOME=/planted\nNO_PROXY=a", "certificates").variables();
             assertTrue(ofRoot.contains("NO_PROXY=a"));
             assertFalse(ofRoot.contains("JAVA_HOME=/planted"));
+            assertFalse(
+                    launch("ETCD_AWS_AUDIT_LOG=planted", "audit").variables().contains("ETCD_AWS_AUDIT_LOG=planted"));
         }
     }
 

@@ -11,6 +11,7 @@ import io.etcdaws.model.etcd.InitialCluster;
 import io.etcdaws.platform.datadir.EtcdData;
 import io.etcdaws.platform.etcd.options.EtcdCommand;
 import io.etcdaws.platform.files.SizeLimitedReader;
+import io.etcdaws.platform.os.ProcessVariables;
 import io.etcdaws.platform.os.SystemdQuery;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -94,7 +95,7 @@ final class ConfigFileSearch {
 
     /** Returns the command line and variables of etcd's unit. Before a start of etcd, this process has etcd's variables, so they are checked first. */
     private static String describeUnit() {
-        return Optional.ofNullable(System.getenv("ETCD_CONFIG_FILE"))
+        return Optional.ofNullable(ProcessVariables.all().get("ETCD_CONFIG_FILE"))
                 .map(file -> "ETCD_CONFIG_FILE=" + file)
                 .or(() -> SystemdQuery.answer(
                         SystemdQuery.LIMIT, "systemctl", "show", "--property=ExecStart,Environment", "etcd.service"))

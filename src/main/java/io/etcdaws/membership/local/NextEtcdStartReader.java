@@ -14,6 +14,7 @@ import io.etcdaws.platform.config.Settings;
 import io.etcdaws.platform.datadir.DatabaseFile;
 import io.etcdaws.platform.datadir.EtcdData;
 import io.etcdaws.platform.etcd.options.EtcdCommand;
+import io.etcdaws.platform.os.ProcessVariables;
 import io.etcdaws.platform.os.ProgramLocator;
 import io.etcdaws.platform.os.Stopwatch;
 import io.etcdaws.platform.os.SystemdQuery;
@@ -39,9 +40,6 @@ final class NextEtcdStartReader {
 
     /** With a note about {@code --force-new-cluster}, no start is possible without the answer of systemd. */
     private static final Duration WITH_NOTE = Duration.ofSeconds(30);
-
-    /** The launcher lists there the variables that it has taken from the settings of etcd-aws. etcd does not get them. */
-    private static final String FROM_SETTINGS = "JVM_FROM_SETTINGS";
 
     private final Settings settings;
     private final EtcdData data;
@@ -109,7 +107,7 @@ final class NextEtcdStartReader {
         // An operator may run one-shot mode with variables that the unit lacks.
         Set<String> certain = Set.copyOf((unit.hasAllVariables() ? variables : unit.variables()).keySet());
         if (precedesEtcd()) {
-            variables.putAll(ownVariables());
+            variables.putAll(ProcessVariables.withoutSettings());
             ofLastStart.write(unit.hasAllVariables() ? Map.of() : variables);
         }
         Supplier<Optional<Path>> program = () ->
@@ -120,7 +118,7 @@ final class NextEtcdStartReader {
     private EtcdOptions withoutUnit() {
         Optional<EtcdCommand> running = precedesEtcd() ? Optional.empty() : runningEtcd();
         Map<String, String> variables = new HashMap<>(running.isPresent() ? Map.of() : keptByOneShotMode());
-        variables.putAll(ownVariables());
+        variables.putAll(ProcessVariables.withoutSettings());
         running.ifPresent(etcd -> {
             variables.keySet().removeIf(name -> name.matches(EtcdOptions.PROXY_VARIABLES));
             variables.putAll(etcd.variables());
@@ -161,12 +159,6 @@ final class NextEtcdStartReader {
 
     private boolean precedesEtcd() {
         return settings.reconcile().mode() == ReconcileSettings.Mode.ONCE;
-    }
-
-    private static Map<String, String> ownVariables() {
-        Map<String, String> variables = new HashMap<>(System.getenv());
-        List.of(variables.getOrDefault(FROM_SETTINGS, "").split(" ")).forEach(variables::remove);
-        return variables;
     }
 
     private Optional<EtcdCommand> runningEtcd() {

@@ -4,6 +4,7 @@ import io.etcdaws.model.ObservationText;
 import io.etcdaws.platform.config.OnChangeCommand;
 import io.etcdaws.platform.config.OnChangeCommand.Result;
 import io.etcdaws.platform.os.ChildProcess;
+import io.etcdaws.platform.os.ProcessVariables;
 import io.etcdaws.platform.os.Stopwatch;
 import io.etcdaws.platform.os.Threads;
 import java.io.IOException;
@@ -25,6 +26,7 @@ final class OnChangeCommandProcess {
     /** Runs the command, and blocks until it ends or times out. Call this only once. */
     Result run() {
         ProcessBuilder builder = new ProcessBuilder(command.argv()).redirectErrorStream(true);
+        builder.environment().putAll(ProcessVariables.all());
         builder.environment()
                 .put(OnChangeCommand.PATH_VARIABLE, command.peersFile().toString());
         Stopwatch took = Threads.stopwatch();

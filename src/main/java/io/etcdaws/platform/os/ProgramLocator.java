@@ -10,7 +10,7 @@ public final class ProgramLocator {
     private ProgramLocator() {}
 
     public static Optional<Path> find(String name) {
-        return find(name, System.getenv().getOrDefault("PATH", "") + ":/usr/local/bin:/usr/bin");
+        return find(name, ProcessVariables.all().getOrDefault("PATH", "") + ":/usr/local/bin:/usr/bin");
     }
 
     /** Searches only these directories, which are separated by colons. */
