@@ -28,6 +28,7 @@
     <scala.binary.version>2.13</scala.binary.version>
     <scala.version>2.13.18</scala.version>
     <pekko.version>1.7.0</pekko.version>
+    <!-- At least 1.5.0. With TLS, etcd up to 3.6 allows 2^32 - 1 streams. Older versions read that as -1, and send no third request on a connection. -->
     <pekko.http.version>1.5.0</pekko.http.version>
     <aws.sdk.version>2.59.7</aws.sdk.version>
     <typesafe.config.version>1.4.10</typesafe.config.version>

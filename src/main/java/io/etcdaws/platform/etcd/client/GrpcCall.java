@@ -19,7 +19,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.StreamSupport;
+import org.apache.pekko.Done;
 import org.apache.pekko.http.javadsl.ClientTransport;
 import org.apache.pekko.http.javadsl.OutgoingConnectionBuilder;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
@@ -29,6 +31,7 @@ import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.headers.RawHeader;
+import org.apache.pekko.stream.BoundedSourceQueue;
 import org.apache.pekko.stream.javadsl.Keep;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.apache.pekko.stream.javadsl.Source;
@@ -60,6 +63,17 @@ record GrpcCall(
      * If reading fails, the cause is an {@link EtcdException}.
      */
     CompletionStage<InputStream> start(ProtobufWriter message, Optional<String> token) {
+        Connection own = new Connection();
+        return start(own, message, token, own::close);
+    }
+
+    /** Starts the call on a connection that stays open for the next one. The caller must read each answer to its end. */
+    CompletionStage<InputStream> start(Connection shared, ProtobufWriter message, Optional<String> token) {
+        return start(shared, message, token, () -> {});
+    }
+
+    private CompletionStage<InputStream> start(
+            Connection connection, ProtobufWriter message, Optional<String> token, Runnable afterAnswer) {
         byte[] frame = ByteBuffer.allocate(1 + Integer.BYTES + message.size())
                 .put((byte) 0)
                 .putInt(message.size())
@@ -70,33 +84,74 @@ record GrpcCall(
                 .withEntity(HttpEntities.create(ContentTypes.parse("application/grpc"), frame));
         HttpRequest authorized = token.map(text -> request.addHeader(RawHeader.create("token", text)))
                 .orElse(request);
-        CompletableFuture<HttpResponse> response = new CompletableFuture<>();
-        OutgoingConnectionBuilder builder = connections.builderFor(
-                Port.CLIENT,
-                baseUrl,
-                new GrpcTransport(transport, connections.credentials(), baseUrl.startsWith("https:")));
-        // The connection lasts until its requests have ended, so one that never comes keeps it open.
-        var connection = Source.single(authorized)
-                .concatMat(Source.<HttpRequest>maybe(), Keep.right())
-                .via(builder.http2WithPriorKnowledge())
-                .toMat(Sink.foreach(response::complete), Keep.both())
-                .run(connections.system());
-        connection.second().whenComplete((_, failure) -> response.completeExceptionally(explain(failure)));
-        Runnable disconnect = () -> connection.first().complete(Optional.empty());
-        return response.orTimeout(Math.min(LONGEST_START.toMillis(), longestSilence.toMillis()), TimeUnit.MILLISECONDS)
+        return connection
+                .send(authorized)
+                .orTimeout(Math.min(LONGEST_START.toMillis(), longestSilence.toMillis()), TimeUnit.MILLISECONDS)
                 .exceptionally(failure -> {
                     throw explain(failure);
                 })
                 .thenApply(answer -> {
                     requireSuccess(answer.getHeaders());
                     AtomicLong unread = new AtomicLong();
-                    return closing(bytes(answer, unread), unread, disconnect);
+                    return closing(bytes(answer, unread), unread, afterAnswer);
                 })
                 .whenComplete((_, failure) -> {
                     if (failure != null) {
-                        disconnect.run();
+                        connection.close();
                     }
                 });
+    }
+
+    /** A connection for one call at a time. Opening one costs several times as much CPU time as a small call. */
+    final class Connection {
+        private final BoundedSourceQueue<HttpRequest> requests;
+        private final CompletableFuture<Done> end;
+        private final AtomicReference<CompletableFuture<HttpResponse>> awaited =
+                new AtomicReference<>(new CompletableFuture<>());
+
+        Connection() {
+            OutgoingConnectionBuilder builder = connections.builderFor(
+                    Port.CLIENT,
+                    baseUrl,
+                    new GrpcTransport(transport, connections.credentials(), baseUrl.startsWith("https:")));
+
+            var running = Source.<HttpRequest>queue(1)
+                    .via(builder.http2WithPriorKnowledge())
+                    .toMat(
+                            Sink.foreach(
+                                    it -> Objects.requireNonNull(awaited.get()).complete(it)),
+                            Keep.both())
+                    .run(connections.system());
+            requests = running.first();
+            end = running.second().toCompletableFuture();
+            failAtEnd(running.second());
+        }
+
+        private CompletableFuture<HttpResponse> send(HttpRequest request) {
+            CompletableFuture<HttpResponse> response = new CompletableFuture<>();
+            awaited.set(response);
+            if (!requests.offer(request).isEnqueued() || !isOpen()) {
+                failAtEnd(end);
+            }
+            return response;
+        }
+
+        private void failAtEnd(CompletionStage<Done> ended) {
+            ended.whenComplete(
+                    (_, failure) -> Objects.requireNonNull(awaited.get()).completeExceptionally(explain(failure)));
+        }
+
+        boolean isOpen() {
+            return !end.isDone();
+        }
+
+        void close() {
+            try {
+                requests.complete();
+            } catch (IllegalStateException _) {
+                // etcd may close it at any moment.
+            }
+        }
     }
 
     /** Pekko's failures name neither the member nor the call, and some have no message. */
@@ -111,7 +166,7 @@ record GrpcCall(
         return new EtcdException(Kind.BROKEN, label() + ": " + why);
     }
 
-    private InputStream closing(InputStream stream, AtomicLong unread, Runnable disconnect) {
+    private InputStream closing(InputStream stream, AtomicLong unread, Runnable afterAnswer) {
         return new BulkInputStream() {
             @Override
             public int read(byte[] into, int from, int length) throws IOException {
@@ -141,7 +196,7 @@ record GrpcCall(
             @Override
             public void close() throws IOException {
                 stream.close();
-                disconnect.run();
+                afterAnswer.run();
             }
         };
     }

@@ -5,6 +5,7 @@ import io.etcdaws.model.etcd.EtcdEndpoint;
 import io.etcdaws.platform.etcd.EtcdClient;
 import io.etcdaws.platform.etcd.EtcdException;
 import io.etcdaws.platform.etcd.KeyChange;
+import io.etcdaws.platform.os.Retry;
 import io.etcdaws.platform.protobuf.EtcdFieldNumbers;
 import io.etcdaws.platform.protobuf.ProtobufReader;
 import io.etcdaws.platform.protobuf.ProtobufWriter;
@@ -13,12 +14,16 @@ import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
+import org.apache.pekko.http.javadsl.model.headers.Connection;
 import org.apache.pekko.util.ByteString;
 
 /** The keys of a cluster, through gRPC calls to one of its voters. For one thread. */
@@ -44,6 +49,9 @@ public final class GrpcKeySpace implements KeySpace {
     private final ClusterId cluster;
     private Optional<String> token = Optional.empty();
     private boolean readsThroughLog;
+
+    /** The connection of the last write, if it has succeeded. An undo can make thousands of them. It ends with the command. */
+    private Optional<GrpcCall.Connection> ofWrites = Optional.empty();
 
     public GrpcKeySpace(HttpEtcdClient client, EtcdEndpoint member, ClusterId cluster) {
         this.client = client;
@@ -169,7 +177,7 @@ public final class GrpcKeySpace implements KeySpace {
                 EtcdFieldNumbers.TXN_REQUEST_SUCCESS,
                 new ProtobufWriter().message(EtcdFieldNumbers.REQUEST_OP_TXN, guarded(write))));
         try {
-            return call("KV/Txn", all, this::readWritten);
+            return withLogin(() -> sendWrite(all));
         } catch (EtcdException e) {
             if (Stream.of("too many operations", "request is too large", "larger than max")
                     .anyMatch(e.detail()::contains)) {
@@ -241,27 +249,58 @@ public final class GrpcKeySpace implements KeySpace {
         return false;
     }
 
-    /** Logs in only when etcd requires it, because that is slow. etcd has done nothing then, so the repetition is safe. */
     private <T> T call(String method, ProtobufWriter request, Reading<T> reading) throws IOException {
+        return withLogin(() ->
+                receive(client.read(member, api -> callOf(api, method).start(request, token)), reading));
+    }
+
+    private Written sendWrite(ProtobufWriter request) throws IOException {
+        AtomicReference<Optional<GrpcCall.Connection>> used = new AtomicReference<>(ofWrites);
+        ofWrites = Optional.empty();
         try {
-            return send(method, request, reading);
+            Written written = receive(
+                    client.read(member, api -> {
+                        GrpcCall call = callOf(api, "KV/Txn");
+                        GrpcCall.Connection connection =
+                                used.get().filter(GrpcCall.Connection::isOpen).orElseGet(() -> call.new Connection());
+                        used.set(Optional.of(connection));
+                        return call.start(connection, request, token);
+                    }),
+                    this::readWritten);
+            ofWrites = used.get();
+            return written;
+        } finally {
+            if (ofWrites.isEmpty()) {
+                used.get().ifPresent(GrpcCall.Connection::close);
+            }
+        }
+    }
+
+    /** Logs in only when etcd requires it, because that is slow. etcd has done nothing then, so the repetition is safe. */
+    private <T> T withLogin(Retry.Attempt<T, IOException> call) throws IOException {
+        try {
+            return call.run();
         } catch (EtcdException e) {
             if (e.kind() != EtcdException.Kind.DENIED) {
                 throw e;
             }
             token = EtcdException.await(client.read(member, V3Api::token));
-            return send(method, request, reading);
+            return call.run();
         }
     }
 
-    private <T> T send(String method, ProtobufWriter request, Reading<T> reading) throws IOException {
-        InputStream stream = EtcdException.await(client.read(
-                member,
-                api -> new GrpcCall(api.requests().connections(), api.grpcUrl(), method, LONGEST_SILENCE)
-                        .start(request, token)));
+    private static GrpcCall callOf(V3Api api, String method) {
+        return new GrpcCall(api.requests().connections(), api.grpcUrl(), method, LONGEST_SILENCE);
+    }
+
+    /** Reads the answer to its end, so that its connection can be used again. */
+    private <T> T receive(CompletionStage<InputStream> call, Reading<T> reading) throws IOException {
+        InputStream stream = EtcdException.await(call);
         try (DataInputStream answer = new DataInputStream(new BufferedInputStream(stream, 64 * 1024))) {
             answer.readByte();
-            return reading.read(new ProtobufReader(answer, Integer.toUnsignedLong(answer.readInt())));
+            T result = reading.read(new ProtobufReader(answer, Integer.toUnsignedLong(answer.readInt())));
+            answer.transferTo(OutputStream.nullOutputStream());
+            return result;
         } catch (EOFException _) {
             throw new EtcdException(
                     EtcdException.Kind.BROKEN, member + " closed the connection before its answer was complete");

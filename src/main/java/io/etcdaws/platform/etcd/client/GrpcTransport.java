@@ -24,7 +24,7 @@ import org.apache.pekko.stream.javadsl.TLS;
 import org.apache.pekko.util.ByteString;
 
 /**
- * The connection of one gRPC call. It drops all that follows the complete answer.
+ * The connection of gRPC calls that follow each other. It drops the reset of a stream whose answer is complete.
  *
  * <p>A busy etcd may reset the stream after its answer, without an error (RFC 9113, 8.1). Pekko would then discard the part of the answer
  * that was not read yet. The frames are only visible above TLS, so this class does the TLS, too.
@@ -47,7 +47,7 @@ final class GrpcTransport extends ClientTransport {
         return (usesTls ? tls(host, port).join(wire, Keep.right()) : wire).statefulMapConcat(() -> {
             Frames frames = new Frames();
             return read -> {
-                ByteString kept = frames.untilEndOfAnswer(read);
+                ByteString kept = frames.withoutLateResets(read);
                 return kept.isEmpty() ? List.of() : List.of(kept);
             };
         });
@@ -72,29 +72,42 @@ final class GrpcTransport extends ClientTransport {
     /** Follows the frames of HTTP/2 (RFC 9113, 4.1) from read to read. */
     static final class Frames {
         private static final int HEADERS = 1;
+        private static final int RST_STREAM = 3;
         private static final int END_STREAM_AND_END_HEADERS = 0x1 | 0x4;
 
         private final ByteBuffer header = ByteBuffer.allocate(9);
         private int payloadLeft;
+        private boolean isDropped;
 
-        /** Each answer of gRPC ends with headers, which have its status. */
-        private boolean isLast;
+        /** The stream of the last complete answer. Each answer of gRPC ends with headers, which have its status. */
+        private int answered;
 
-        ByteString untilEndOfAnswer(ByteString read) {
-            int kept = 0;
-            while (kept < read.size() && (payloadLeft > 0 || !isLast)) {
+        ByteString withoutLateResets(ByteString read) {
+            ByteString kept = ByteString.emptyByteString();
+            int at = 0;
+            while (at < read.size()) {
                 if (payloadLeft > 0) {
-                    int payload = Math.min(payloadLeft, read.size() - kept);
+                    int payload = Math.min(payloadLeft, read.size() - at);
+                    kept = isDropped ? kept : kept.concat(read.slice(at, at + payload));
                     payloadLeft -= payload;
-                    kept += payload;
-                } else if (!header.put(read.apply(kept++)).hasRemaining()) {
-                    payloadLeft = header.getInt(0) >>> Byte.SIZE;
-                    isLast = header.get(3) == HEADERS
-                            && (header.get(4) & END_STREAM_AND_END_HEADERS) == END_STREAM_AND_END_HEADERS;
-                    header.clear();
+                    at += payload;
+                } else if (!header.put(read.apply(at++)).hasRemaining()) {
+                    beginFrame();
+                    kept = isDropped ? kept : kept.concat(ByteString.fromArray(header.array()));
                 }
             }
-            return read.take(kept);
+            return kept;
+        }
+
+        private void beginFrame() {
+            int stream = header.getInt(5);
+            payloadLeft = header.getInt(0) >>> Byte.SIZE;
+            isDropped = header.get(3) == RST_STREAM && stream <= answered;
+            if (header.get(3) == HEADERS
+                    && (header.get(4) & END_STREAM_AND_END_HEADERS) == END_STREAM_AND_END_HEADERS) {
+                answered = stream;
+            }
+            header.clear();
         }
     }
 }

@@ -91,15 +91,17 @@ class GrpcTransportTest {
     }
 
     @Test
-    void findsTheEndOfTheAnswerInReadsOfEachSize() {
-        ByteString sent = ANSWER.concat(RESET_WITHOUT_ERROR);
+    void dropsOnlyTheResetOfAnAnsweredStreamInReadsOfEachSize() {
+        ByteString next =
+                frame(0, 0, 3, ByteString.fromString("next")).concat(frame(3, 0, 3, ByteString.fromInts(0, 0, 0, 0)));
+        ByteString sent = ANSWER.concat(RESET_WITHOUT_ERROR).concat(next);
         for (int size = 1; size <= sent.size(); size++) {
             GrpcTransport.Frames frames = new GrpcTransport.Frames();
             ByteString kept = ByteString.emptyByteString();
             for (int from = 0; from < sent.size(); from += size) {
-                kept = kept.concat(frames.untilEndOfAnswer(sent.slice(from, from + size)));
+                kept = kept.concat(frames.withoutLateResets(sent.slice(from, from + size)));
             }
-            assertEquals(ANSWER, kept, "reads of " + size + " bytes");
+            assertEquals(ANSWER.concat(next), kept, "reads of " + size + " bytes");
         }
     }
 
