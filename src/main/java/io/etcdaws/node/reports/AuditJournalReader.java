@@ -55,7 +55,8 @@ public final class AuditJournalReader implements Closeable {
                 "--quiet",
                 "--no-tail"));
         if (follows) {
-            arguments.add("--follow");
+            // Without --merge, journalctl follows only the present boot, and skips the last lines before a reboot.
+            arguments.addAll(List.of("--merge", "--follow"));
         }
         cursor.ifPresent(it -> arguments.add("--after-cursor=" + it));
         Path program = ProgramLocator.find(

@@ -49,7 +49,8 @@ class CloudWatchReportsTest {
     void setUp() throws IOException {
         Files.createFile(directory.resolve("journal"));
         new FakeTools(directory.resolve("bin"), commandLines).add("journalctl", """
-                for word; do case $word in --follow) follow=-f ;; --after-cursor=*) after=${word#*=} ;; esac; done
+                for word; do case $word in --follow) follow=-f ;; --merge) merge=1 ;; --after-cursor=*) after=${word#*=} ;; esac; done
+                [ -z "$follow" ] || [ "$merge" ] || after=$((${after:-0} + 1)) # That line is from an earlier boot.
                 exec tail $follow -n +$((${after:-0} + 1)) '%s/journal'""".formatted(directory));
         Files.writeString(directory.resolve("audit.env"), "ETCD_AWS_AUDIT_LOG=/log\nAUDIT_LOG_COPY=/copy\n");
         commandLines.environment.put("REPORT_SETTINGS", directory.toString());
