@@ -58,7 +58,7 @@ class Node:
         home = lab.work / name
         shutil.copytree(JAVA, home / "java", ignore=shutil.ignore_patterns("jmods", "src.zip"))
         line = json.dumps({"MESSAGE": "audit {}", "__CURSOR": "s=1", "__REALTIME_TIMESTAMP": str(time.time_ns() // 1000)})
-        write(home / "journalctl", f"#!/bin/bash\n[[ $* != *--follow* ]] || exec sleep infinity\necho '{line}'\n", 0o755)
+        write(home / "journalctl", f"#!/bin/bash\n[[ $* == *--after-cursor* ]] || echo '{line}'\n[[ $* != *--follow* ]] || exec sleep infinity\n", 0o755)
         address = f"{instance['address']}:{port}"
         common = lab.environment(instance) | {
             "ETCD_AWS_JAVA_HOME": f"{home}/java", "JVM_JAR": str(jar), "JVM_ARCHIVE": f"{home}/archive", "PATH": f"{home}:{os.environ[ETCD_OF_NEW_STACKS]}/bin:/usr/bin:/bin",
