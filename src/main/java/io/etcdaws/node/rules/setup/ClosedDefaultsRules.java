@@ -1,5 +1,6 @@
 package io.etcdaws.node.rules.setup;
 
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 
@@ -11,6 +12,16 @@ import java.util.Optional;
 public record ClosedDefaultsRules(SetupOptions options, Map<String, String> installed) {
     public static final String ROLE_USERS = "root,etcd";
     public static final String ENCRYPTION = "ETCD_AWS_SNAPSHOT_ENCRYPTION";
+
+    private static final Duration FOR_PERMISSIONS = Duration.ofMinutes(20);
+
+    /**
+     * Returns whether {@code setup} asks again about a group that it cannot read, and that may be a new one. Nothing repeats the user data, so a replacement
+     * that was refused during an outage of AWS would never join. A lasting denial ends the wait, because such a node could not join either.
+     */
+    public static boolean waitsForGroup(boolean isUserData, boolean mayPass, Duration waited) {
+        return isUserData && (mayPass || waited.compareTo(FOR_PERMISSIONS) < 0);
+    }
 
     /** Applications on a proxy need the role. The options from a takeover repeat a member that had no guard. */
     public boolean leavesRoleToDefault() {

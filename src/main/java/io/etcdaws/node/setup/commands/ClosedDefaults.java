@@ -26,6 +26,7 @@ import io.etcdaws.platform.cli.CommandSession;
 import io.etcdaws.platform.cli.CommonOptions;
 import io.etcdaws.platform.files.FileErrors;
 import io.etcdaws.platform.os.Retry;
+import io.etcdaws.platform.os.Stopwatch;
 import io.etcdaws.platform.os.Threads;
 import java.io.IOException;
 import java.time.Duration;
@@ -48,6 +49,7 @@ final class ClosedDefaults {
     private final boolean isNewNode;
     private @Nullable TakeOverCluster cluster;
     private @Nullable ReadResult<TlsChoiceRules> survey;
+    private boolean mayPass;
 
     ClosedDefaults(SetupRun run, CommandSession session, TakeOverCluster.Opener clusters) throws IOException {
         this.host = run.host();
@@ -80,13 +82,18 @@ final class ClosedDefaults {
         }
     }
 
-    /** A group that cannot be read may be a new one. The user data waits for it, because a replacement that was refused would never join. */
     private boolean showsCluster() throws IOException {
-        boolean waits = FailedFirstBootRules.isUserData(controlGroup())
+        boolean isUserData = FailedFirstBootRules.isUserData(controlGroup())
                 && !session.invocation().has(CommonOptions.DRY_RUN);
-        while (waits && survey() instanceof ReadResult.Unreadable<TlsChoiceRules>(String why)) {
-            host.say("cannot tell whether the group has a cluster: " + why + ". Waiting, because the options lack "
-                    + ClosedDefaultsRules.ENCRYPTION);
+        Stopwatch waited = Threads.stopwatch();
+        String told = "";
+        while (survey() instanceof ReadResult.Unreadable<TlsChoiceRules>(String why)
+                && ClosedDefaultsRules.waitsForGroup(isUserData, mayPass, waited.elapsed())) {
+            if (!why.equals(told)) {
+                host.say("cannot tell whether the group has a cluster: " + why + ". Waiting, because the options lack "
+                        + ClosedDefaultsRules.ENCRYPTION);
+            }
+            told = why;
             Threads.sleep(PAUSE);
             survey = null;
         }
@@ -144,15 +151,17 @@ final class ClosedDefaults {
                         patiently(() -> cluster().survey(), e -> e instanceof AwsCallException why && why.retryable());
                 survey = new ReadResult.Known<>(new TlsChoiceRules(seen.group(), seen.peers()));
             } catch (AwsCallException e) {
+                mayPass = e.retryable();
                 survey = new ReadResult.Unreadable<>(String.valueOf(e.getMessage()));
             }
         }
         return survey;
     }
 
-    private <T> T patiently(Retry.Attempt<T, IOException> attempt, Predicate<Exception> mayPass) throws IOException {
+    private <T> T patiently(Retry.Attempt<T, IOException> attempt, Predicate<Exception> isTemporary)
+            throws IOException {
         boolean waits = FailedFirstBootRules.isUnderWay(options, controlGroup());
-        return Retry.within(waits ? PATIENCE : Duration.ZERO, PAUSE).call(attempt, mayPass);
+        return Retry.within(waits ? PATIENCE : Duration.ZERO, PAUSE).call(attempt, isTemporary);
     }
 
     /** This run has not made the node's certificates yet, so the members are asked without them. */

@@ -149,7 +149,23 @@ class ClosedDefaultsTest extends FreshMachineTest {
         host.write("/proc/self/cgroup", "0::/system.slice/cloud-final.service\n");
         group.tag = SurveyedGroup.TAG;
         group.failures.addAll(Collections.nCopies(100, denied));
-        assertTrue(setup.succeeds("--no-tls" + BUCKET).contains("it was denied. Waiting, because"));
+        assertEquals(2, setup.succeeds("--no-tls" + BUCKET).split("it was denied. Waiting, because", -1).length);
+    }
+
+    @Test
+    void theUserDataOutwaitsAnOutageButNoLastingDenial() throws IOException {
+        group.bucket = new ReadResult.Known<>("its files get no KMS key");
+        group.tag = SurveyedGroup.TAG;
+        host.write("/proc/self/cgroup", "0::/system.slice/cloud-final.service\n");
+
+        group.failures.addAll(
+                Collections.nCopies(300, AwsCallException.of(AwsCallException.Kind.DENIED, "it was denied")));
+        setup.fails("--no-tls" + BUCKET, 1, "each role with ReadOnlyAccess");
+
+        group.failures.clear();
+        group.failures.addAll(Collections.nCopies(
+                300, new AwsCallException(AwsCallException.Kind.UNREACHABLE, "no answer", true, null)));
+        setup.succeeds("--no-tls" + BUCKET);
     }
 
     @Test
