@@ -1,6 +1,7 @@
 package io.etcdaws.membership.peersfile;
 
 import io.etcdaws.platform.files.FileErrors;
+import io.etcdaws.platform.files.LockFiles;
 import io.etcdaws.platform.files.SizeLimitedReader;
 import io.etcdaws.platform.os.Retry;
 import java.io.Closeable;
@@ -55,7 +56,7 @@ public record ActivityLock(Path path) {
     /** Holds the lock until the result is closed, or the process ends. The lock only informs other processes, so the activity also runs without it. */
     public Closeable take() {
         try {
-            FileChannel channel = LockFiles.open(path, () -> {});
+            FileChannel channel = LockFiles.open(FilesystemPeersFile.withDirectory(path), () -> {});
             // Another process holds the lock for a moment when it reads the state.
             Retry retry = Retry.within(LONGEST_WAIT, BETWEEN_ATTEMPTS);
             while (channel.tryLock() == null) {
@@ -81,7 +82,7 @@ public record ActivityLock(Path path) {
         }
         FileChannel channel;
         try {
-            channel = LockFiles.open(path, () -> {});
+            channel = LockFiles.open(FilesystemPeersFile.withDirectory(path), () -> {});
         } catch (IOException e) {
             // The activity reports the cause if it cannot take the other lock in that directory.
             log.warn("cannot lock {} ({}), so this process would not notice a second one", path, FileErrors.reason(e));

@@ -1,6 +1,7 @@
 package io.etcdaws.membership.peersfile;
 
 import io.etcdaws.platform.files.FileErrors;
+import io.etcdaws.platform.files.LockFiles;
 import io.etcdaws.platform.files.SymlinkGuard;
 import io.etcdaws.platform.os.Kernel;
 import io.etcdaws.platform.os.ProcessUser;
@@ -80,7 +81,8 @@ public final class EtcdStartLock {
 
     /** Whoever can read the file can take a shared lock, and so keep etcd from starting. */
     private FileChannel open() throws IOException {
-        FileChannel channel = LockFiles.open(path, () -> allowStart(Instant.EPOCH), LockFiles.NOT_FOR_OTHERS);
+        FileChannel channel = LockFiles.open(
+                FilesystemPeersFile.withDirectory(path), () -> allowStart(Instant.EPOCH), LockFiles.NOT_FOR_OTHERS);
         LockFiles.hideFromReaders(path);
         return channel;
     }

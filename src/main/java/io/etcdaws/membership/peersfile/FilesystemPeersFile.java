@@ -127,4 +127,10 @@ public record FilesystemPeersFile(Path path) implements PeersFile {
             return false;
         }
     }
+
+    /** Creates the directory of a file that is beside the peers file, and returns the file. */
+    static Path withDirectory(Path file) throws IOException {
+        createIfMissing(SymlinkGuard.resolve(file).resolveSibling(""));
+        return file;
+    }
 }

@@ -6,14 +6,12 @@ import io.etcdaws.platform.aws.AwsCallException;
 import io.etcdaws.platform.aws.AwsClients;
 import io.etcdaws.platform.aws.CloudWatchLogs;
 import io.etcdaws.platform.files.FileErrors;
-import io.etcdaws.platform.files.SymlinkGuard;
+import io.etcdaws.platform.files.LockFiles;
 import io.etcdaws.platform.files.SymlinkSafeFile;
 import io.etcdaws.platform.os.Threads;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -68,11 +66,16 @@ final class AuditSender {
         }
 
         String explain(IOException failure) {
+            if (failure instanceof SentByOther) {
+                return "another process sends the audit lines, so this one sends none";
+            }
             return "cannot send the audit lines: " + FileErrors.reason(failure)
                     + ". This user must be allowed to read the journal and to write " + cursor().path()
                     + ". If that file is damaged, delete it: all lines are then sent again";
         }
     }
+
+    private static final class SentByOther extends IOException {}
 
     AuditSender(Target target, AwsClients aws, Duration retryDelay, Consumer<String> warnings) {
         this.target = target;
@@ -112,13 +115,10 @@ final class AuditSender {
 
     /** Returns when the journal has ended, or after the stop. */
     void send(boolean follows, CompletableFuture<?> stop) throws IOException {
-        try (FileChannel lock = FileChannel.open(
-                SymlinkGuard.resolve(target.state().resolve("audit.lock")),
-                StandardOpenOption.CREATE,
-                StandardOpenOption.WRITE,
-                LinkOption.NOFOLLOW_LINKS)) {
+        try (FileChannel lock =
+                LockFiles.open(target.state().resolve("audit.lock"), () -> {}, LockFiles.NOT_FOR_OTHERS)) {
             if (lock.tryLock() == null) {
-                throw new IOException("another process sends them");
+                throw new SentByOther();
             }
             try (AuditJournalReader journal = target.unsent(follows)) {
                 followed = Optional.of(journal).filter(_ -> follows);

@@ -1,6 +1,5 @@
-package io.etcdaws.membership.peersfile;
+package io.etcdaws.platform.files;
 
-import io.etcdaws.platform.files.SymlinkGuard;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileAlreadyExistsException;
@@ -15,15 +14,14 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 
 /** Opens the lock files that root and etcd's user share. */
-final class LockFiles {
-    static final FileAttribute<?> NOT_FOR_OTHERS =
+public final class LockFiles {
+    public static final FileAttribute<?> NOT_FOR_OTHERS =
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-rw----"));
 
     private LockFiles() {}
 
-    static FileChannel open(Path path, Runnable ifCreated, FileAttribute<?>... mode) throws IOException {
+    public static FileChannel open(Path path, Runnable ifCreated, FileAttribute<?>... mode) throws IOException {
         Path real = SymlinkGuard.resolve(path);
-        FilesystemPeersFile.createIfMissing(real.resolveSibling(""));
         try {
             FileChannel channel =
                     FileChannel.open(real, Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE), mode);
@@ -37,7 +35,7 @@ final class LockFiles {
     }
 
     /** Lets only those read the file who may also write it. This opens the file, so it must not be locked yet. */
-    static void hideFromReaders(Path path) {
+    public static void hideFromReaders(Path path) {
         try {
             PosixFileAttributeView file = Files.getFileAttributeView(
                     SymlinkGuard.resolve(path), PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS);
