@@ -15,16 +15,14 @@ import sys
 import tempfile
 import time
 import traceback
-from collections import defaultdict
 from collections.abc import Callable
-from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack
 from dataclasses import asdict
 from pathlib import Path
 from statistics import median, quantiles
 from typing import Any
 
-from benchmarks import distant
+from benchmarks import distant, java_options
 from benchmarks.changes import changes, tenfold
 from benchmarks.choice import choice
 from benchmarks.clients import clients
@@ -43,10 +41,9 @@ from benchmarks.rows import Row, Run, compared, measure, spread
 from benchmarks.termination import ending_on_signal
 from benchmarks.undo import undo
 from benchmarks.usage import usage
-from support import ETCD_OF_NEW_STACKS, JAR, LAUNCHER, ROOT, run, wait_until, write
+from support import ETCD_OF_NEW_STACKS, JAR, LAUNCHER, ROOT, run, wait_until
 from tools import releases
 
-SHRUNK = ROOT / "target/shrunk.jar"  # before PlainLambdas
 PORTS = "2379,2380"
 
 
@@ -148,63 +145,6 @@ def memory(lab: Lab, options: argparse.Namespace) -> list[Row]:
     ]
 
 
-def options_of(lists: str) -> dict[str, str]:
-    """For each line in these lists of the launcher, the launcher's text without it."""
-    text, texts = LAUNCHER.read_text(), {}
-    for whole in re.findall(rf"^(?:{lists})=\((.*?)\)$", text, re.M | re.S):
-        for option in (line.split("#")[0].strip() for line in whole.strip().splitlines()):
-            texts[option] = text.replace(whole, whole.replace(option, ""))
-    return texts
-
-
-def optimizations(lab: Lab, mode: str) -> dict[str, str]:
-    """The launcher's text, and for each optimization of this mode the text without it."""
-    text = LAUNCHER.read_text()
-    return options_of(f"common|{mode}") | {
-        "": text,
-        "class archive": text.replace("${JVM_ARCHIVE:-", "${UNSET:-/nowhere"),
-        "all options for native memory": re.sub(r"(?m)^.*(MALLOC_ARENA_MAX|TrimNativeHeapInterval).*$", "", text),
-        "PlainLambdas": text.replace("set -euo pipefail", f"JVM_JAR={SHRUNK} JVM_ARCHIVE={lab.archive(SHRUNK)}"),
-    }
-
-
-def launchers_without(lab: Lab, texts: dict[str, str]) -> dict[str, Path]:
-    return {option: write(Path(tempfile.mkdtemp(dir=lab.work), "launcher"), text, 0o755) for option, text in texts.items()}
-
-
-def java_options(lab: Lab, options: argparse.Namespace) -> list[Row]:
-    """Measures each start-up optimization. All variants run at the same time, so that other load affects them equally."""
-    instances = lab.group(3)
-    lab.etcds(instances)
-    costs: dict[str, dict[str, list[float]]] = defaultdict(lambda: defaultdict(list))
-
-    def settings() -> dict[str, str]:
-        times = {"ETCD_AWS_RECONCILE_INTERVAL": "400ms", "ETCD_AWS_AWS_SCAN_MAX_AGE": "1ms", "ETCD_AWS_METADATA_TIMEOUT": "30s"}
-        return times | {"ETCD_AWS_ETCD_PROBE_TIMEOUT": "10s", "ETCD_AWS_PEERS_FILE_PATH": f"{tempfile.mkdtemp(dir=lab.work)}/peers"}
-
-    launchers = launchers_without(lab, optimizations(lab, "once"))
-    for _ in range(options.repetitions):
-        with ThreadPoolExecutor(len(launchers)) as pool:
-            runs = [pool.submit(measure, [each, "--once"], lab.environment(instances[0], **settings())) for each in launchers.values()]
-        for option, future in zip(launchers, runs):
-            costs["CPU time of a one-shot"][option].append(future.result().cpu)
-    with ExitStack() as stack:
-        programs = {
-            option: stack.enter_context(lab.program(instances[0], launcher, port, **settings()))
-            for port, (option, launcher) in enumerate(launchers_without(lab, optimizations(lab, "periodic|hashing|unprofiled|hottest")).items(), 2400)
-        }
-        programs[""].await_rounds(200, 600, 5)
-        for option, program in programs.items():
-            costs["memory of periodic mode"][option].append(program.resident())
-            costs["CPU time of periodic mode"][option].append(program.cpu() / program.rounds()[0])
-    return [
-        Row(f"{what}, {option}", median(by_option[""]) / median(values), "of that without", f"without: {median(values):.3g}")
-        for what, by_option in costs.items()
-        for option, values in by_option.items()
-        if option
-    ]
-
-
 def jar(lab: Lab, options: argparse.Namespace) -> list[Row]:
     size = JAR.stat().st_size / 1e6
     entries = run("unzip", "-Z1", JAR).count("\n")
@@ -274,8 +214,6 @@ def snapshot(lab: Lab, options: argparse.Namespace) -> list[Row]:
         "reference": (["sh", "-c", by_hand], {"PATH": path, "HOME": str(lab.work), **KEYS}),
         "program": ([str(LAUNCHER), "snapshot", "save"], lab.environment(node, **location)),
     }
-    for option, launcher in launchers_without(lab, options_of("snapshot|hashing")).items():
-        kinds[f"without {option}"] = ([str(launcher), "snapshot", "save"], kinds["program"][1])
     runs: dict[str, list[Run]] = {kind: [] for kind in kinds}
     writes: dict[str, list[float]] = {kind: [] for kind in kinds}
     for _ in range(min(options.repetitions, 3)):
@@ -383,10 +321,10 @@ def page(lab: Lab, options: argparse.Namespace) -> list[Row]:
 
 ROWS: dict[str, Callable[[Lab, argparse.Namespace], list[Row]]] = {
     "once": once, "probe": probe, "memory": memory, "jar": jar, "decide": decide, "wait": wait,
-    "snapshot": snapshot, "defragment": defragment, "page": page, "options": java_options,
+    "snapshot": snapshot, "defragment": defragment, "page": page,
     "release": release, "restore": restore, "changes": changes, "tenfold": tenfold, "compare": compare, "clients": clients,
     "namespace": namespace, "usage": usage, "recovery": recovery, "choice": choice, "release-backup": release_backup, "leases": leases,
-    "undo": undo, "rest": rest, "own-data": own_data, "go-back": go_back, "keep-up": keep_up, **distant.ROWS,
+    "undo": undo, "rest": rest, "own-data": own_data, "go-back": go_back, "keep-up": keep_up, **distant.ROWS, **java_options.ROWS,
 }  # fmt: skip
 
 

@@ -34,7 +34,11 @@ record SettingsFile(Path path, Optional<String> text, String wanted) {
                     Path.of(path), Optional.ofNullable(System.getenv(TEXT)), System.getProperty(WANTED, ALL));
             Map<String, String> taken = taken(file.read(arguments, warnings), System.getenv());
             ProcessVariables.takeFromSettings(taken);
-            if (taken.keySet().stream().anyMatch(name -> name.startsWith("AWS_"))) {
+            // JMX shows properties, so keys only become such if the SDK cannot get them otherwise. A unit has loaded
+            // them.
+            if (taken.entrySet().stream()
+                    .anyMatch(it ->
+                            it.getKey().startsWith("AWS_") && !it.getValue().equals(System.getenv(it.getKey())))) {
                 SdkProperties.of(ProcessVariables.all()).forEach(System.getProperties()::putIfAbsent);
             }
         }

@@ -1,6 +1,7 @@
 package io.etcdaws.startup;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.startup.wiring.CommandRegistry;
 import java.io.IOException;
@@ -29,20 +30,23 @@ final class LauncherCommandsTest {
     }
 
     private static final List<Choice> CHOICES = List.of(
-            new Choice(72, false, "status, doctor, pause, resume, defrag, restart-etcd"),
-            new Choice(72, false, "iam-policy, sandbox, manual, completion, metrics"),
-            new Choice(96, false, "plan"),
-            new Choice(112, false, "usage"),
-            new Choice(144, false, "history, undo"),
-            new Choice(42, false, "snapshot save"),
-            new Choice(216, false, "snapshot list"),
-            new Choice(104, false, "snapshot, snapshot inspect, snapshot verify, snapshot prune, snapshot delete"),
-            new Choice(104, false, "snapshot restore, snapshot bootstrap, snapshot export"),
+            new Choice(96, false, "status, doctor, plan, pause, resume, defrag, restart-etcd"),
+            new Choice(96, false, "iam-policy, manual, completion, metrics"),
+            new Choice(72, false, "sandbox"),
+            new Choice(
+                    216,
+                    false,
+                    "usage, history, undo, snapshot, snapshot save, snapshot list, snapshot inspect, snapshot verify"),
+            new Choice(
+                    216,
+                    false,
+                    "snapshot prune, snapshot delete, snapshot restore, snapshot bootstrap, snapshot export"),
             new Choice(96, true, "setup, setup for-deploy"),
-            new Choice(72, true, "endpoints, data-id, audit"),
-            new Choice(72, true, "certificates, certificates refresh, certificates renew, certificates restart-etcd"),
-            new Choice(72, true, "certificates restrict, certificates offer, certificates rotate"),
-            new Choice(72, true, "certificates authority, certificates client, certificates check"));
+            new Choice(72, true, "audit"),
+            new Choice(96, true, "endpoints, data-id"),
+            new Choice(96, true, "certificates, certificates refresh, certificates renew, certificates restart-etcd"),
+            new Choice(96, true, "certificates restrict, certificates offer, certificates rotate"),
+            new Choice(96, true, "certificates authority, certificates client, certificates check"));
 
     private static final Pattern HEAP = Pattern.compile("-Xmx(\\d+)m");
 
@@ -92,6 +96,16 @@ final class LauncherCommandsTest {
                 String settings = command.startsWith("setup") ? "/dev/null" : directory + "/env";
                 assertEquals(choice.staysRoot(), !launch(command, settings).equals("dropped\n"), command);
             }
+        }
+    }
+
+    @Test
+    void aCommandForAGroupIsShortWhateverItsName() throws Exception {
+        for (String line : List.of(
+                "--group etcd setup --again",
+                "--instance i-1 --group=etcd snapshot restore latest",
+                "--group undo status")) {
+            assertTrue(launch(line, directory + "/env").matches("(?s).*-Xmx96m .* -jar \\S+ " + line + "\n"), line);
         }
     }
 

@@ -50,6 +50,7 @@ final class LauncherTest {
                 Map<String, String> all = SettingsFile.load(List.of(arguments), System.err::println);
                 all.put("ENDPOINT_OF_SDK", System.getProperty("aws.endpointUrlS3", ""));
                 all.put("OPTIONS_OF_JAVA", System.getProperty("options"));
+                all.put("KEY_OF_SDK", System.getProperty("aws.secretAccessKey", ""));
                 all.put(
                         "OF_ETCD",
                         ProcessVariables.withoutSettings().keySet().stream()
@@ -146,6 +147,31 @@ final class LauncherTest {
                 .containsAll(List.of("ENDPOINT_OF_SDK=http://store", "OF_ETCD=[B]")));
         environment.put("AWS_ENDPOINT_URL_S3", "http://own");
         assertTrue(launch("AWS_ENDPOINT_URL=http://all", "--once").variables().contains("ENDPOINT_OF_SDK=http://own"));
+    }
+
+    @Test
+    void aKeyThatTheUnitHasLoadedBecomesNoProperty() throws Exception {
+        String text = "AWS_SECRET_ACCESS_KEY=k";
+        assertTrue(launch(text, "--once").variables().contains("KEY_OF_SDK=k"));
+
+        environment.putAll(Map.of("JVM_UNIT", "etcd-aws.service", "AWS_SECRET_ACCESS_KEY", "k"));
+        assertTrue(launch(text, "--once").variables().contains("KEY_OF_SDK="));
+    }
+
+    @Test
+    void aFailedReadIsNoEmptyFile() throws Exception {
+        environment.putAll(Map.of(
+                "JVM_SETTINGS",
+                "/proc/self/mem",
+                "ETCD_AWS_JAVA_HOME",
+                directory + "/jdk",
+                "JVM_JAR",
+                directory + "/etcd-aws.jar"));
+
+        Result result = launch("", "--once");
+
+        assertEquals(2, result.code(), result::toString);
+        assertTrue(result.errors().contains("Input/output error"), result::toString);
     }
 
     @Test
