@@ -1498,6 +1498,10 @@ Outputs:
     Description: The URL scheme for clients, http or https.
     Value: !If [HasTls, https, http]
     Export: { Name: !Sub '${AWS::StackName}-ClientScheme' }
+  StatusCommand:
+    Condition: HasAgent
+    Description: A command that shows the cluster on your own machine. Other commands work in place of status.
+    Value: !Sub AWS_REGION=${AWS::Region} etcd-aws --group ${Group} status
   EndpointsCommand:
     Description: A command that prints the current endpoints.
     Value: !Sub

@@ -510,6 +510,10 @@ Outputs:
   PeersGroupName:
     Description: The auto scaling group of the members.
     Value: !GetAtt Peers.Outputs.GroupName
+  StatusCommand:
+    Condition: HasSessionManager
+    Description: A command that shows the cluster on your own machine. Other commands work in place of status.
+    Value: !Sub AWS_REGION=${AWS::Region} etcd-aws --group ${Peers.Outputs.GroupName} status
   ClientSecretArn:
     Condition: HasTls
     Description: The secret that contains the client certificate.

@@ -31,7 +31,17 @@ await() { # EXPECTATION COMMAND...
     done
 }
 
-# Runs a script as root through Systems Manager, and prints its output. If the script fails, all its output goes to stderr.
+operate() { AWS_REGION=$region bash "$root/scripts/etcd-aws" --group "$group" "$@" </dev/null; } # [--instance ID] COMMAND...
+is_healthy() { operate --instance "$1" status --wait 30s && operate --instance "$1" status; } # MEMBER
+
+shows() { # TEXT ARGUMENT...
+    local said
+    said=$(operate "${@:2}" 2>&1) || true
+    echo "$said"
+    [[ $said == *"$1"* ]]
+}
+
+# For what is no command of etcd-aws. Runs a script as root through Systems Manager, and prints its output. If the script fails, all its output goes to stderr.
 on() { # INSTANCE SCRIPT
     local script id answer="" end=$((SECONDS + DELIVERY_SECONDS + command_seconds + 60))
     script=$(base64 <<<"PATH=/usr/local/bin:\$PATH; $2" | tr -d '\n')
@@ -90,7 +100,7 @@ await_ended() { for instance in $1; do await "$instance has ended" has_ended "$i
 await_healthy_members() { # [FORMER INSTANCES]
     await_ended "${1:-}"
     await "the group has three members in service" has_members InService "${1:-}"
-    for member in $members; do await "status on $member is healthy" on "$member" "etcd-aws status --wait 30s && etcd-aws status"; done
+    for member in $members; do await "status on $member is healthy" is_healthy "$member"; done
 }
 
 check_writes() {
@@ -114,7 +124,7 @@ has_tried_to_copy() { # BUCKET
         --query "sort_by(Contents[?ends_with(Key, '.db.gz')], &LastModified)[-1].Key" | tr -d '"') || return 1
     status=$(replication_of "$1" "$snapshot") || return 1
     echo "$snapshot: $status"
-    if [[ $status == None ]]; then on "${members%% *}" "etcd-aws snapshot save"; fi
+    if [[ $status == None ]]; then operate snapshot save; fi
     [[ $status == COMPLETE* || $status == FAILED ]]
 }
 

@@ -20,7 +20,7 @@ step_1() {
     deploy_quickstart
     check_cluster
     describe_versions
-    for member in $members; do on "$member" "etcd-aws doctor" || fail "doctor finds a problem on $member"; done
+    for member in $members; do operate --instance "$member" doctor || fail "doctor finds a problem on $member"; done
     check_right_to_keep_volume "${members%% *}"
     check_no_alarm_fired
 }
@@ -38,18 +38,18 @@ step_2() {
 step_3() {
     local leader
     await_quiet_alarms
-    leader=$(on "${members%% *}" "etcd-aws status" | awk '$4 == "leader" { print $1 }')
+    leader=$(operate status | awk '$4 == "leader" { print $1 }')
     [[ -n $leader && " $members " == *" $leader "* ]] || fail "status names no member of the group as the leader"
     aws autoscaling terminate-instance-in-auto-scaling-group --instance-id "$leader" --no-should-decrement-desired-capacity >/dev/null
     check_cluster "$leader"
-    [[ $(on "${members%% *}" "etcd-aws doctor || true") != *"has left the volume"* ]] || fail "$leader has left its volume, although it was replaced in order"
+    ! shows "has left the volume" doctor >/dev/null || fail "$leader has left its volume, although it was replaced in order"
     check_no_alarm_fired
 }
 
 step_4() {
     aws ec2 terminate-instances --instance-ids "${members%% *}" >/dev/null
     check_cluster "${members%% *}"
-    await "doctor lists the volume that this member has left" on "${members%% *}" "etcd-aws doctor | grep 'has left the volume'"
+    await "doctor lists the volume that this member has left" shows "has left the volume" doctor
 }
 
 step_5() {
@@ -67,10 +67,10 @@ step_6() {
     await_ended "$old"
     await "the group has three new instances" has_members "Pending:Wait|InService" "$old"
     for member in $members; do
-        await "$member has found that the cluster is lost" on "$member" "etcd-aws status 2>&1 | grep 'No working cluster found'"
+        await "$member has found that the cluster is lost" shows "No working cluster found" --instance "$member" status
     done
     losable=$(client last-writes "$LOSABLE_SECONDS")
-    on "${members%% *}" "etcd-aws snapshot restore latest --yes" || fail "the restore has failed"
+    operate snapshot restore latest --yes || fail "the restore has failed"
     await_healthy_members "$old"
     await "the proxy has found the new members" client etcdctl member list
     notes[6]="lost writes: $(client repeat-lost "$losable"), of those in the last $LOSABLE_SECONDS s"

@@ -72,6 +72,16 @@ def access_of(request: Request, group_of: Callable[[str], str | None] = lambda _
     return Access(f"{service}:{form['Action']}", f"arn:aws:autoscaling:{SCOPE}:autoScalingGroup:id:autoScalingGroupName/{group}", {"aws:TagKeys": tag_keys})
 
 
+def accesses_of_operator(request: Request, group_of: Callable[[str], str | None]) -> list[Access]:
+    """SendCommand needs the right for its document, and for each instance."""
+    if not request.headers.get("X-Amz-Target", "").endswith(".SendCommand"):
+        return [access_of(request)]
+    arguments = json.loads(request.get_data())
+    tags = {each: {"ssm:resourceTag/aws:autoscaling:groupName": [group_of(each) or ""]} for each in arguments["InstanceIds"]}
+    on_instances = [Access("ssm:SendCommand", f"arn:aws:ec2:{SCOPE}:instance/{each}", context) for each, context in tags.items()]
+    return [Access("ssm:SendCommand", f"arn:aws:ssm:us-east-1::document/{arguments['DocumentName']}"), *on_instances]
+
+
 def access_to_instance(form: Mapping[str, str], group: str | None) -> Access:
     """A request changes one attribute. It names that in the parameter Attribute, or by the name of another parameter."""
     named = {name.partition(".")[0] for name in form} - {"Action", "Version", "InstanceId", "DryRun", "Attribute", "Value"}

@@ -8,15 +8,14 @@ import json
 import re
 import threading
 import time
-import uuid
 from collections.abc import Generator
-from concurrent.futures import Future, ThreadPoolExecutor
 from typing import Any, Protocol
 
 from moto.s3.models import s3_backends
 from werkzeug import Request, Response
 
 from emulators.account_server import ACCOUNT, MODELS, Answer, Form, Refusal, values_of
+from emulators.run_command import ACTIONS, RunCommand
 from emulators.stack_server import Failure, Stack, StackServer
 from server import MOTO, service_of
 from support import ROOT
@@ -28,7 +27,6 @@ ALLOWED = {
     for statement in json.loads((ROOT / f"cloudformation/{name}-policy.json").read_text())["Statement"]
     for action in listed(statement["Action"])
 }
-LONGEST_OUTPUT = 24_000
 LISTINGS_OF_A_DELETED_BUCKET = 2
 # The time, the old state and the new state.
 AlarmChange = tuple[float, str, str]
@@ -72,13 +70,9 @@ class RunningAccount(StackServer):
         self.fleet = fleet
         self.desired: dict[str, int] = {}  # by group
         self.alarms: dict[str, tuple[Answer, float]] = {}  # with the time of their creation
-        self.commands: dict[str, Future[tuple[int, str, str]]] = {}
-        self.unseen_commands: set[str] = set()
-        self.rebooting: set[str] = set()
-        self.lost_commands: dict[str, int] = {}  # with the seconds after which Systems Manager gives up
+        self.run_command = RunCommand(fleet.run, self.is_online)
         self.deleted_buckets: dict[str, int] = {}  # with the number of listings that still show it
         self.without_policy: set[str] = set()  # buckets
-        self.agents = ThreadPoolExecutor()
         self.lock = threading.Lock()
 
     def call(self, request: Request) -> Any:
@@ -89,7 +83,7 @@ class RunningAccount(StackServer):
                 return Response("<Error><Code>AccessDenied</Code><Message>An explicit deny in the bucket's policy</Message></Error>", 403)
             if service == "s3" and "/" not in request.path.strip("/") and not request.args.keys() - {"x-id"}:
                 return self.call_for_bucket(request.path.strip("/"), request)
-            if action not in ("SendCommand", "GetCommandInvocation", "DescribeAlarms", "DescribeAlarmHistory"):
+            if action not in (*ACTIONS, "DescribeAlarms", "DescribeAlarmHistory"):
                 if service == "logs" and self.is_denied(f"logs:{action}"):
                     return Response(json.dumps({"__type": "AccessDeniedException", "message": action}), 400)
                 return super().call(request)
@@ -98,7 +92,7 @@ class RunningAccount(StackServer):
             except Refusal as refusal:
                 return Response(json.dumps({"__type": refusal.args[0], "message": refusal.args[1]}), 400)
             assert answer.keys() <= MODELS.get_service_model(service).operation_model(action).output_shape.members.keys()
-            return Response(json.dumps(answer))
+            return Response(json.dumps(answer), headers={"x-amzn-RequestId": "1"})
 
     def is_kept_by_policy(self, request: Request) -> bool:
         """The policy of a copy lets nobody delete versions, and outlives its stack."""
@@ -160,11 +154,11 @@ class RunningAccount(StackServer):
         self.fleet.end(instance["InstanceId"])
         instance["LifecycleState"] = "Terminated"
 
-    def running(self, instance: str, error: str = "InvalidInstanceID.NotFound") -> Answer:
+    def running(self, instance: str) -> Answer:
         for each in self.instances:
             if each["InstanceId"] == instance and each["LifecycleState"] != "Terminated":
                 return each
-        raise Refusal(error, f"The instance ID '{instance}' does not exist")
+        raise Refusal("InvalidInstanceID.NotFound", f"The instance ID '{instance}' does not exist")
 
     def complete_lifecycle_action(self, form: Form) -> Answer:
         self.end(self.running(form["InstanceId"], "ValidationError"))
@@ -182,7 +176,7 @@ class RunningAccount(StackServer):
 
     def reboot_instances(self, form: Form) -> Answer:
         self.fleet.reboot(self.running(form["InstanceId.1"])["InstanceId"])
-        self.rebooting.add(form["InstanceId.1"])
+        self.run_command.rebooting.add(form["InstanceId.1"])
         return {}
 
     # --- CloudFormation ----------------------------------------------------------------------------------------------
@@ -225,32 +219,17 @@ class RunningAccount(StackServer):
         assert set(signals) == {"SUCCESS"}, signals
 
     # --- Systems Manager and CloudWatch ------------------------------------------------------------------------------
-    def send_command(self, form: Any) -> Answer:
-        (instance,), (command,) = form["InstanceIds"], form["Parameters"]["commands"]
-        assert form["DocumentName"] == "AWS-RunShellScript"
-        self.running(instance, "InvalidInstanceId")
-        name = str(uuid.uuid4())
-        if instance in self.rebooting:
-            self.rebooting.remove(instance)
-            self.lost_commands[name] = form["TimeoutSeconds"] + int(form["Parameters"]["executionTimeout"][0])
-            return {"Command": {"CommandId": name}}
-        self.commands[name] = self.agents.submit(self.fleet.run, instance, command)
-        if len(self.commands) == 1:
-            self.unseen_commands.add(name)
-        return {"Command": {"CommandId": name}}
+    def describe_instance_information(self, form: Any) -> Answer:
+        return self.run_command.describe_instance_information(form)
 
-    def get_command_invocation(self, form: Form) -> Answer:
-        """The API is eventually consistent."""
-        if form["CommandId"] in self.unseen_commands:
-            self.unseen_commands.clear()
-            raise Refusal("InvocationDoesNotExist", "")
-        if form["CommandId"] in self.lost_commands:
-            return {"Status": "TimedOut", "StandardOutputContent": "", "StandardErrorContent": ""}
-        try:
-            code, output, errors = self.commands[form["CommandId"]].result(timeout=1)
-        except TimeoutError:
-            return {"Status": "InProgress", "StandardOutputContent": "", "StandardErrorContent": ""}
-        return {"Status": "Failed" if code else "Success", "StandardOutputContent": output[:LONGEST_OUTPUT], "StandardErrorContent": errors[:8000]}
+    def send_command(self, form: Any) -> Answer:
+        return self.run_command.send_command(form)
+
+    def get_command_invocation(self, form: Any) -> Answer:
+        return self.run_command.get_command_invocation(form)
+
+    def is_online(self, instance: str) -> bool:
+        return any(each["InstanceId"] == instance and each["LifecycleState"] != "Terminated" for each in self.instances)
 
     def describe_alarms(self, form: Form) -> Answer:
         states = {name: self.fleet.alarm_changes(name, *each) for name, each in self.alarms.items() if name.startswith(form["AlarmNamePrefix"])}

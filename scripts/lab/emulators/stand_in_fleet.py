@@ -107,6 +107,9 @@ class StandInFleet:
             self.save_snapshot()
 
     def lifecycle(self, instance: str) -> str:
+        with contextlib.suppress(FileNotFoundError):  # the account asks this at each call
+            (self.directory / "saves").unlink()
+            self.save_snapshot()
         return self.states[instance]
 
     def signal(self, instance: str) -> str:
@@ -140,9 +143,6 @@ class StandInFleet:
 
         shell = ["sh", "-c", relocated(command)]
         result = subprocess.run(shell, cwd=self.directory, env={"PATH": "/usr/bin:/bin"}, stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=PATIENCE_SECONDS)
-        with contextlib.suppress(FileNotFoundError):
-            (self.directory / "saves").unlink()
-            self.save_snapshot()
         return result.returncode, result.stdout, result.stderr
 
     def cluster(self) -> str:

@@ -38,7 +38,8 @@ class StandInTest(OperatorTest):
         for name in ("LICENSE", "NOTICE", "packages/etcd-aws_1_all.deb", "packages/etcd-aws-1.noarch.rpm"):
             write(sources / name, "")
         (sources / "scripts/package").unlink()  # so it takes these packages
-        write(sources / "scripts/etcd-aws", f"echo '{INSPECTION}'")
+        on_member = f'[[ $1 != --group ]] || {{ shift 2; [[ $1 != --instance ]] || shift 2; cd {self.node} && exec bin/etcd-aws "$@"; }}'
+        write(sources / "scripts/etcd-aws", f"{on_member}\necho '{INSPECTION}'")
         self.script = sources / "scripts/developer/acceptance"
 
     def lose(self, choose: Callable[[list[int]], int]) -> None:
@@ -87,7 +88,7 @@ class CommandTest(StandInTest):
         self.assertRegex(self.accept("--system", "debian-13", code=0), "(?s)step 7.*the copy has .*step 8.*S3 still deletes an earlier bucket.*nothing is left of etcd-accept-")
         self.assertEqual([PASSED] * 9, self.results())
         self.assertRegex(self.report.read_text(), r"(?s)debian-13, amd64.*restore latest \| passed \| \d+ s \| \d+\.\d s \| lost writes: 1,.*ami-12345678.*etcd-aws 1.2.3.*3.7.5")
-        self.assertEqual([120], list(self.aws.lost_commands.values()))
+        self.assertEqual([120], list(self.aws.run_command.lost.values()))
         self.assertIn("/aws/service/debian/release/13/latest/amd64", self.calls.read_text())
         self.assertEqual(self.of_others, self.inventory())
 

@@ -53,6 +53,7 @@ show_how_to_connect() {
         echo "The alarms notify nobody yet. To change that, run: scripts/deploy stack $stack cloudformation/quickstart.yaml --parameter AlarmEmail=ADDRESS"
     fi
     if [[ $(value AdminAccess) == session-manager && -n $instance ]]; then
+        echo "To see the cluster from this machine, run: AWS_REGION=$region scripts/etcd-aws --group $members status"
         echo "Connect with the first command, and write a key there with the second:"
         echo "  aws ssm start-session --region $region --target $instance"
     else

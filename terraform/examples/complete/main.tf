@@ -70,6 +70,11 @@ output "connect" {
   value       = "aws ssm start-session --region ${aws_instance.client.region} --target ${aws_instance.client.id}"
 }
 
+output "status_command" {
+  description = "The command that shows the cluster on your own machine."
+  value       = module.etcd.status_command
+}
+
 output "backup_url" {
   description = "The cluster's backup."
   value       = module.etcd.backup_url

@@ -7,6 +7,12 @@ output "group_name" {
   depends_on  = [terraform_data.baseline]
 }
 
+output "status_command" {
+  description = "A command that shows the cluster on your own machine. It requires `session_manager`. Other commands work in place of status."
+  value       = "AWS_REGION=${aws_autoscaling_group.members.region} etcd-aws --group ${aws_autoscaling_group.members.name} status"
+  depends_on  = [terraform_data.baseline]
+}
+
 output "client_security_group_id" {
   description = "The client security group. Attach it to the machines that may use this cluster."
   value       = aws_security_group.clients.id

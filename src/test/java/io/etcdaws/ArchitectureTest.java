@@ -60,12 +60,15 @@ class ArchitectureTest {
             entry("maintenance", List.of("membership")),
             entry("backup", List.of("membership")),
             entry("proxy", List.of()),
+            entry("remote", List.of()),
             entry("health", List.of("proxy", "membership", "maintenance.rules", "backup")),
             entry("node", List.of("proxy.rules", "membership.rules", "backup.store")),
             entry(
                     "sandbox",
                     List.of("platform.os", "platform.cli", "platform.ExitCode", "health.page", "model.advice")),
-            entry("startup", List.of("proxy", "membership", "maintenance", "backup", "health", "node", "sandbox")));
+            entry(
+                    "startup",
+                    List.of("proxy", "membership", "maintenance", "backup", "health", "node", "remote", "sandbox")));
 
     @Test
     void packagesHaveNoCycles() {
@@ -218,7 +221,6 @@ class ArchitectureTest {
                 "DatabaseEditor",
                 "DatabaseMover",
                 "Rehearsal",
-                "AuditSender",
                 "ChangeReplayDrill",
                 "DrillFailureExaminer",
                 "ReplayingEtcd",
@@ -228,7 +230,6 @@ class ArchitectureTest {
                 "TlsSourceStore",
                 "RestoreWorkspace");
         Set<String> ofLocksHintsAndDevices = Set.of(
-                "LockFiles",
                 "PkiDirectory",
                 "RecentFileIndex",
                 "ScratchEtcdProcess",

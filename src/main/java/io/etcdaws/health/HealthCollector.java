@@ -178,7 +178,8 @@ public record HealthCollector(
                         metrics.values().stream()
                                 .mapToLong(MemberMetrics::uncompactedRevisions)
                                 .min()
-                                .orElse(0)),
+                                .orElse(0),
+                        startsIn(answers)),
                 new BackupHealthReader(settings, stores, recording, triesToWrite).of(seen),
                 periodic);
         HealthCheckInput input =
@@ -258,6 +259,12 @@ public record HealthCollector(
                 .filter(it -> it.metrics().reportsConnections())
                 .forEach(it -> connections.put(it.member(), it.metrics().connected()));
         return connections;
+    }
+
+    private static Map<MemberId, Instant> startsIn(List<Answer> answers) {
+        Map<MemberId, Instant> starts = new HashMap<>();
+        answers.forEach(it -> it.metrics().startedAt().ifPresent(at -> starts.put(it.member(), at)));
+        return starts;
     }
 
     /** Empty only if that member has not answered. */

@@ -5,8 +5,6 @@ import io.etcdaws.health.rules.HealthCheckInput;
 import io.etcdaws.health.rules.UnfinishedChangeChecks;
 import io.etcdaws.membership.ClusterAccess;
 import io.etcdaws.model.Observation;
-import io.etcdaws.model.advice.EtcdAwsCommand;
-import io.etcdaws.model.advice.Fix;
 import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.cli.CommandReport;
@@ -35,8 +33,8 @@ public final class StatusCommand implements ReadOnlyCommand {
     private static final Option<String> GROUP = Option.of(
             "--group",
             "NAME",
-            StatusCommand::name,
-            "Show this auto scaling group, from any machine that reaches AWS and the members.");
+            CommonOptions::name,
+            "Show this auto scaling group, from a machine that reaches AWS and the members. It needs no Systems Manager.");
 
     private static final Option<Duration> WAIT = Option.of(
                     "--wait",
@@ -62,17 +60,13 @@ public final class StatusCommand implements ReadOnlyCommand {
                         "The same from another machine, in the region of AWS_REGION or the AWS profile.");
     }
 
-    private static String name(String text) {
-        if (text.isBlank()) {
-            throw new IllegalArgumentException("the name is empty");
-        }
-        return text;
-    }
-
     @Override
     public CommandReport run(CommandSession session) throws CommandFailedException, CredentialsException {
         Optional<String> group = session.invocation().value(GROUP);
-        Settings settings = session.settingsFor(group);
+        if (group.isPresent()) {
+            OutsideSettings.load(group.get(), session);
+        }
+        Settings settings = session.settings();
         Optional<HaproxyClient> haproxy =
                 group.isEmpty() ? settings.local().haproxyDirectory().map(HaproxyClient::new) : Optional.empty();
         Optional<Duration> wait = session.invocation().value(WAIT);
@@ -163,21 +157,9 @@ public final class StatusCommand implements ReadOnlyCommand {
     }
 
     private static Observation glance(ClusterAccess cluster, boolean fromOutside) throws CommandFailedException {
-        try {
-            // On a busy machine, a Java that has just started can spend the whole probe timeout on its first TLS
-            // handshakes. So an outage is reported only after a second look.
-            Observation first = cluster.glance(fromOutside);
-            return first.clusters().withQuorum().isPresent() ? first : cluster.glance(fromOutside);
-        } catch (CommandFailedException e) {
-            boolean elsewhere = e.exitCode() == ExitCode.METADATA || (e.exitCode() == ExitCode.GROUP && !fromOutside);
-            throw elsewhere
-                    ? new CommandFailedException(
-                            e.exitCode(),
-                            e.problem()
-                                    .then(Fix.of(
-                                            "on a machine outside the group, set AWS_REGION, and replace NAME with the name of the group",
-                                            EtcdAwsCommand.STATUS_OF_A_GROUP)))
-                    : e;
-        }
+        // On a busy machine, a Java that has just started can spend the whole probe timeout on its first TLS
+        // handshakes. So an outage is reported only after a second look.
+        Observation first = cluster.glance(fromOutside);
+        return first.clusters().withQuorum().isPresent() ? first : cluster.glance(fromOutside);
     }
 }

@@ -7,8 +7,10 @@ import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.RecordChange;
 import io.etcdaws.model.tag.MemberMark;
+import io.etcdaws.model.tag.MemberSettings;
 import io.etcdaws.model.time.MonotonicTime;
 import io.etcdaws.platform.CommandFailedException;
+import io.etcdaws.platform.config.Settings;
 import io.etcdaws.platform.etcd.MemberStatus;
 import io.etcdaws.platform.files.FileErrors;
 import io.etcdaws.platform.jobs.Job;
@@ -19,11 +21,14 @@ import io.etcdaws.platform.os.Threads;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Keeps the group's mark of this node's voter up to date: each hour, and when etcd or periodic mode stops. {@link MarkRules} decides. */
+/** Keeps the group's mark of this node's voter up to date: each hour, after a change of the settings, and when etcd or periodic mode stops. {@link MarkRules} decides. */
 public record MarkMemberJob(JobDependencies dependencies, HighestLogIndexStore entries, RecordWriter writer)
         implements Job<MarkMemberJob.State, JobContext> {
     private static final Logger log = LoggerFactory.getLogger(MarkMemberJob.class);
@@ -72,7 +77,7 @@ public record MarkMemberJob(JobDependencies dependencies, HighestLogIndexStore e
                         return it -> new State(it.wroteAt(), true);
                     }));
         }
-        return rules.whileServing(context.hasReached(state.wroteAt().plus(BETWEEN_ENTRIES)))
+        return whileServing(rules, context.hasReached(state.wroteAt().plus(BETWEEN_ENTRIES)))
                 .filter(_ -> context.hasReached(state.wroteAt().plus(RecordWriter.UNTIL_SHOWN)))
                 .map(mark -> new Work<>(DEADLINE, () -> {
                     write(mark, seen);
@@ -80,11 +85,25 @@ public record MarkMemberJob(JobDependencies dependencies, HighestLogIndexStore e
                 }));
     }
 
+    private Optional<MemberMark> whileServing(MarkRules rules, boolean isOld) {
+        Settings settings = dependencies.settings();
+        Settings.SnapshotPart store = settings.backup().snapshots();
+        Set<MemberSettings.Trait> traits = Stream.of(MemberSettings.Trait.values())
+                .filter(it -> switch (it) {
+                    case HTTPS -> settings.etcd().clientScheme().equals("https");
+                    case PEER_HTTPS -> settings.etcd().peerScheme().equals("https");
+                    case STORE ->
+                        store.endpoint().isPresent() || store.profile().isPresent();
+                })
+                .collect(Collectors.toSet());
+        return rules.whileServing(isOld, settings.process().compared(), traits);
+    }
+
     @Override
     public void finish(JobContext last) {
         MarkRules rules = new MarkRules(last.seen());
         // The last round may not show the mark that was written after it.
-        MemberMark mark = rules.toAdvance().or(() -> rules.whileServing(false)).orElse(null);
+        MemberMark mark = rules.toAdvance().or(() -> whileServing(rules, false)).orElse(null);
         try {
             if (mark != null) {
                 long entry = askEtcd(mark, last.seen()).orElseGet(() -> lastApplied(mark));

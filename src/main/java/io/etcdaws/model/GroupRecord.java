@@ -6,12 +6,14 @@ import io.etcdaws.model.tag.BackupLocationsTag;
 import io.etcdaws.model.tag.FoundersTag;
 import io.etcdaws.model.tag.LastAgreement;
 import io.etcdaws.model.tag.MemberMark;
+import io.etcdaws.model.tag.MemberSettings;
 import io.etcdaws.model.tag.OperatorPause;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -167,5 +169,14 @@ public record GroupRecord(
 
     public Optional<MemberMark> markOf(InstanceId instance) {
         return placeOf(instance).map(marks::get);
+    }
+
+    /** Returns whether each voter that has marked its settings has this trait. Empty if none has marked them. */
+    public Optional<Boolean> allHave(MemberSettings.Trait trait, Predicate<InstanceId> isMember) {
+        return marks.values().stream()
+                .filter(it -> isMember.test(it.instance()))
+                .flatMap(it -> it.settings().stream())
+                .map(it -> it.traits().contains(trait))
+                .reduce(Boolean::logicalAnd);
     }
 }

@@ -7,6 +7,7 @@ import io.etcdaws.model.aws.ScalingProcess;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.Member;
+import io.etcdaws.model.tag.MemberSettings;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +20,7 @@ import java.util.stream.Collectors;
  *
  * @param desiredCapacity in the group's own unit; see {@link #desiredInstances}
  * @param weights how much each instance counts toward the desired capacity; 1 if it is missing
+ * @param mixesLaunchTemplates whether its instances come from different launch templates, or versions of one
  */
 public record ScalingGroup(
         String name,
@@ -26,7 +28,8 @@ public record ScalingGroup(
         List<Instance> instances,
         GroupRecord record,
         Map<InstanceId, Integer> weights,
-        Set<ScalingProcess> suspended) {
+        Set<ScalingProcess> suspended,
+        boolean mixesLaunchTemplates) {
     public ScalingGroup {
         instances =
                 instances.stream().sorted(Comparator.comparing(Instance::id)).toList();
@@ -36,7 +39,7 @@ public record ScalingGroup(
 
     /** A group with one cluster, whose desired capacity counts instances. */
     public ScalingGroup(String name, int desiredCapacity, List<Instance> instances, Optional<ClusterTag> clusterTag) {
-        this(name, desiredCapacity, instances, GroupRecord.in(Map.of()).with(clusterTag), Map.of(), Set.of());
+        this(name, desiredCapacity, instances, GroupRecord.in(Map.of()).with(clusterTag), Map.of(), Set.of(), false);
     }
 
     /** Returns the tag that names the group's cluster. The announcement of a first cluster names none, see {@link ClusterTag#ofFounders}. */
@@ -45,11 +48,11 @@ public record ScalingGroup(
     }
 
     public ScalingGroup withInstances(List<Instance> others) {
-        return new ScalingGroup(name, desiredCapacity, others, record, weights, suspended);
+        return new ScalingGroup(name, desiredCapacity, others, record, weights, suspended, mixesLaunchTemplates);
     }
 
     ScalingGroup with(GroupRecord other) {
-        return new ScalingGroup(name, desiredCapacity, instances, other, weights, suspended);
+        return new ScalingGroup(name, desiredCapacity, instances, other, weights, suspended, mixesLaunchTemplates);
     }
 
     /**
@@ -176,5 +179,12 @@ public record ScalingGroup(
                         || findAt(peer.getKey()).isPresent())
                 .flatMap(peer -> peer.getValue().reportedCluster().stream())
                 .collect(Collectors.toSet());
+    }
+
+    /** Returns whether the marks say that the members have this trait. The marks of former members only count if there are no others. */
+    public boolean hasMarked(MemberSettings.Trait trait) {
+        return record.allHave(trait, it -> find(it).isPresent())
+                .or(() -> record.allHave(trait, _ -> true))
+                .orElse(false);
     }
 }

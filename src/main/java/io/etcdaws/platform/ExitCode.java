@@ -2,6 +2,8 @@ package io.etcdaws.platform;
 
 import io.etcdaws.platform.aws.AwsCallException;
 import java.io.IOException;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The exit codes of the process. */
 public enum ExitCode {
@@ -44,5 +46,10 @@ public enum ExitCode {
 
     public int code() {
         return code;
+    }
+
+    /** Empty for a code that etcd-aws does not give, such as that of a signal. */
+    public static Optional<ExitCode> of(int code) {
+        return Stream.of(values()).filter(it -> it.code == code).findFirst();
     }
 }

@@ -97,6 +97,7 @@ public final class Sandbox {
         String apis = aws.serveApis(LOCALHOST).toCompletableFuture().join();
         this.work = WorkDirectory.make(terminal.restoration());
         this.machines = new SandboxMachines(work, aws);
+        aws.connect(machines);
         SandboxNetwork network = new SandboxNetwork();
         SocketOwners owners = new SocketOwners(machines::pids, System::nanoTime);
         this.host = new SandboxMachine.Host(
@@ -115,7 +116,7 @@ public final class Sandbox {
                 script.filter(it -> it.contains(SandboxAction.READ_BACK)).isPresent();
         this.client = new WritingClient(system, machines::clientUrls, readsBack);
         this.runner = new SandboxActionRunner(
-                emulatedGroup, machines, network, client, reporter, commands, restores, greeting);
+                emulatedGroup, machines, host, network, client, reporter, commands, restores, greeting);
         LongFunction<PageView> views = after -> view.view(reporter.events().after(after));
         this.page = new WebServer(system, views, () -> state, restores, client, commands::type).serve(LOCALHOST);
         if (script.isEmpty()) {

@@ -50,7 +50,9 @@ record SandboxAction(Verb verb, String argument) {
         CAPACITY(Argument.N, "set the group's desired capacity"),
         REFRESH(Argument.NONE, "replace all instances one by one"),
         ETCDCTL(Argument.ARGUMENTS, "run etcd's client, such as etcdctl put greeting hello"),
-        ETCD_AWS(Argument.COMMAND, "run a real command on a node, such as status, doctor, history, undo or pause"),
+        ETCD_AWS(
+                Argument.COMMAND,
+                "run a real command on a node, such as status or undo; or as an operator, with --group sandbox status"),
         ON(Argument.NODE_COMMAND, "the same on this node, such as on 2 etcd-aws doctor"),
         HISTORY(Argument.PREFIX, "list what changed in the keys with this prefix"),
         UNDO(Argument.PREFIX, "put them back as they were before their largest deletion"),

@@ -15,6 +15,7 @@ import io.etcdaws.sandbox.machine.SandboxMachines;
 import io.etcdaws.sandbox.machine.SandboxNetwork;
 import io.etcdaws.sandbox.machine.SocketOwners;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -24,6 +25,7 @@ import java.util.stream.Stream;
 record SandboxActionRunner(
         EmulatedGroup emulatedGroup,
         SandboxMachines machines,
+        SandboxMachine.Host host,
         SandboxNetwork network,
         WritingClient client,
         SandboxReporter reporter,
@@ -204,15 +206,23 @@ record SandboxActionRunner(
 
     private void call(SandboxProgramCall typed, SandboxState state) {
         SandboxProgramCall call = typed.confirmed();
-        NodeState node = call.nodeIn(state);
-        reporter.echo("etcd-aws " + call.line() + "  # on " + node.name());
+        Optional<NodeState> node = call.isOfOperator() ? Optional.empty() : Optional.of(call.nodeIn(state));
+        reporter.echo("etcd-aws " + call.line() + "  # on "
+                + node.map(NodeState::name).orElse("your own machine"));
         Ending ending = (code, lines) -> {
             String last = "(exit code " + code + ")";
             reporter.showOutput(last);
             reporter.terminal()
                     .showInFull(Stream.concat(lines.stream(), Stream.of(last)).toList());
         };
-        machines.with(node.instance().id(), it -> {
+        if (node.isEmpty()) {
+            List<String> lines = new CopyOnWriteArrayList<>();
+            Consumer<String> kept = lines::add;
+            machines.runAsOperator(
+                    host, call.arguments(), kept.andThen(reporter::showOutput), code -> ending.ended(code, lines));
+            return;
+        }
+        machines.with(node.get().instance().id(), it -> {
             if (call.isRestore()) {
                 runRestore(it, call.arguments(), ending);
             } else {

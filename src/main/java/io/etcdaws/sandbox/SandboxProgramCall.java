@@ -22,13 +22,14 @@ record SandboxProgramCall(Optional<String> node, String line) {
             "resume",
             "snapshot",
             "defrag",
+            "restart-etcd",
             "help",
             "--help",
             "--version");
 
     SandboxProgramCall {
         require(
-                split(line).stream().limit(1).anyMatch(POSSIBLE::contains),
+                afterTarget(split(line)).stream().limit(1).anyMatch(POSSIBLE::contains),
                 "in the sandbox, etcd-aws requires one of these as its first word: " + String.join(", ", POSSIBLE));
     }
 
@@ -56,6 +57,18 @@ record SandboxProgramCall(Optional<String> node, String line) {
         return split(line);
     }
 
+    /** Returns whether it runs on the operator's own machine, and reaches the nodes through AWS. */
+    boolean isOfOperator() {
+        return node.isEmpty() && line.startsWith("--group");
+    }
+
+    private static List<String> afterTarget(List<String> words) {
+        String first = words.isEmpty() ? "" : words.getFirst();
+        return first.matches("--(group|instance)(=.*)?")
+                ? afterTarget(words.stream().skip(first.contains("=") ? 1 : 2).toList())
+                : words;
+    }
+
     boolean isRestore() {
         return isMeantToChange("snapshot", "restore");
     }
@@ -67,7 +80,7 @@ record SandboxProgramCall(Optional<String> node, String line) {
     }
 
     private boolean isMeantToChange(String... name) {
-        List<String> words = arguments();
+        List<String> words = afterTarget(arguments());
         return Collections.indexOfSubList(words, List.of(name)) == 0
                 && Collections.disjoint(words, List.of("--dry-run", "--help", "--"));
     }

@@ -1,6 +1,7 @@
 package io.etcdaws.startup;
 
 import io.etcdaws.platform.ExitCode;
+import io.etcdaws.platform.aws.OffInstanceMetadata;
 import io.etcdaws.platform.cli.CommandRunner;
 import io.etcdaws.platform.cli.ProcessExit;
 import io.etcdaws.platform.cli.Terminal;
@@ -41,7 +42,12 @@ public final class Main {
             say.accept(String.valueOf(e.getMessage()));
             return ExitCode.CONFIGURATION;
         }
-        return run(environment, arguments);
+        return new CommandRunner(
+                        CommandRegistry.ALL,
+                        environment,
+                        Terminal.ofProcess(),
+                        () -> OffInstanceMetadata.isOffInstance(environment))
+                .run(arguments);
     }
 
     static ExitCode run(Map<String, String> environment, String... arguments) {

@@ -166,7 +166,7 @@ class StatusTextTest {
                 Scene.NOW,
                 aws,
                 machine,
-                new HealthChecks.Metrics(quota, false, Map.of(), 0),
+                new HealthChecks.Metrics(quota, false, Map.of(), 0, Map.of()),
                 stored,
                 PeriodicModeState.running(Optional.empty()));
         return new HealthCheckInput(seen, scene.policy().withoutPeriodicRules(), facts);

@@ -64,6 +64,28 @@ class SandboxIT {
     }
 
     @Test
+    void anOperatorPracticesWithTheLineForAGroup() throws IOException {
+        Path script = Files.writeString(directory.resolve("script"), """
+    wait converged 5m
+    etcd-aws --group sandbox snapshot save --name practice
+    etcd-aws --group sandbox restart-etcd
+    lose 1
+    lose 2
+    wait 10s
+    etcd-aws --group sandbox snapshot restore latest
+    wait voters 3 5m
+    """);
+
+        String told = start("--script", script.toString()).await(LIMIT).succeeded();
+
+        assertTrue(
+                told.matches(
+                        "(?s).*on your own machine.*exit code 0.*3 of 3.*exit code 0.*which has the newest data.*serves the restored data.*exit code 0.*"),
+                told);
+        assertNothingIsLeft();
+    }
+
+    @Test
     void healsADamagedMemberInItsStoryWhileTheClientWrites() throws IOException {
         String count = "etcdctl endpoint status --write-out=fields\n";
         Path script = Files.writeString(

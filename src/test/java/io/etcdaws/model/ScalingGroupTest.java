@@ -43,7 +43,8 @@ class ScalingGroupTest {
             all.add(instance);
             weights.put(instance.id(), Math.abs(Integer.parseInt(weight)));
         }
-        ScalingGroup group = new ScalingGroup("etcd", capacity, all, GroupRecord.in(Map.of()), weights, Set.of());
+        ScalingGroup group =
+                new ScalingGroup("etcd", capacity, all, GroupRecord.in(Map.of()), weights, Set.of(), false);
 
         assertEquals(instances, group.desiredInstances());
         assertEquals(forOneMore, group.capacityForOneMore());

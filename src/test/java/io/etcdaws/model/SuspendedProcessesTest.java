@@ -37,7 +37,8 @@ class SuspendedProcessesTest {
                 Map.of(),
                 Stream.of(suspended.split(" ", -1))
                         .flatMap(it -> ScalingProcess.named(it).stream())
-                        .collect(toSet()));
+                        .collect(toSet()),
+                false);
 
         List<String> advised = SuspendedProcesses.blocking(group).stream()
                 .flatMap(it -> it.toResume().commands().stream())

@@ -68,9 +68,14 @@ public final class HealthChecks {
      * @param isQuotaOff whether a member reports that it has no quota
      * @param connections the members that each member is connected to, as its own metrics say
      * @param uncompacted how many old revisions etcd keeps, if no compaction is seen; otherwise 0
+     * @param started when each etcd has started, by the clock of its machine
      */
     public record Metrics(
-            OptionalLong quota, boolean isQuotaOff, Map<MemberId, Set<MemberId>> connections, long uncompacted) {}
+            OptionalLong quota,
+            boolean isQuotaOff,
+            Map<MemberId, Set<MemberId>> connections,
+            long uncompacted,
+            Map<MemberId, Instant> started) {}
 
     /**
      * What the store has.
@@ -129,6 +134,7 @@ public final class HealthChecks {
                 .forEach(found::report);
         new EtcdChecks(input, found).run(nodes);
         new MachineChecks(input, found).run();
+        new SettingsAgreementChecks(input, found.about(input.seen().group().name())).run();
         new BackupChecks(input, found).run();
         input.facts().periodic().check(found);
 

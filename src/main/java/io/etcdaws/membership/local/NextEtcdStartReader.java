@@ -23,6 +23,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -46,6 +47,8 @@ final class NextEtcdStartReader {
     private final LastEtcdVariablesFile ofLastStart;
     private Optional<NextEtcdStart> last = Optional.empty();
     private Stopwatch sinceRead = Threads.stopwatch();
+    private Optional<EtcdCommand> running = Optional.empty();
+    private Instant runningSince = Instant.EPOCH;
 
     NextEtcdStartReader(Settings settings) {
         this.settings = settings;
@@ -59,13 +62,33 @@ final class NextEtcdStartReader {
             return NextEtcdStart.UNKNOWN;
         }
         boolean insists = forced.isPresent() && precedesEtcd();
-        if (last.isEmpty()
+        boolean hasRestarted = last.filter(NextEtcdStart::isComparable).isPresent() && followRunningEtcd();
+        boolean isFirst = last.isEmpty();
+        if (isFirst
+                || hasRestarted
                 || sinceRead.hasExceeded(KEPT_FOR)
-                || (insists && ForcedStartRules.mayBeUnread(last.get().withNote(forced)))) {
+                || (insists && ForcedStartRules.mayBeUnread(last.orElseThrow().withNote(forced)))) {
             last = Optional.of(readNow(insists ? WITH_NOTE : SystemdQuery.LIMIT));
             sinceRead = Threads.stopwatch();
         }
-        return last.get().withNote(forced);
+        NextEtcdStart start = last.orElseThrow();
+        if (isFirst && start.isComparable()) {
+            followRunningEtcd();
+        }
+        return start.withNote(forced)
+                .beside(running.filter(_ -> start.isComparable())
+                        .map(it -> new NextEtcdStart.Running(it.options(), runningSince)));
+    }
+
+    /** Returns whether etcd has started since the last call. systemd gives each start other variables. */
+    private boolean followRunningEtcd() {
+        Optional<EtcdCommand> before = running;
+        running = precedesEtcd() ? Optional.empty() : runningEtcd();
+        boolean isNew = running.isPresent() && !running.equals(before);
+        if (isNew) {
+            runningSince = Threads.wallClock();
+        }
+        return isNew;
     }
 
     private NextEtcdStart readNow(Duration limit) {
@@ -89,6 +112,7 @@ final class NextEtcdStartReader {
                 lacksFile ? Reading.UNREAD_FILE : reading,
                 databaseBytes(),
                 unit.filter(EtcdUnit::runsEtcdDirectly).flatMap(_ -> findOtherDirectory(options)),
+                Optional.empty(),
                 Optional.empty(),
                 Optional.empty());
     }
@@ -116,10 +140,10 @@ final class NextEtcdStartReader {
     }
 
     private EtcdOptions withoutUnit() {
-        Optional<EtcdCommand> running = precedesEtcd() ? Optional.empty() : runningEtcd();
-        Map<String, String> variables = new HashMap<>(running.isPresent() ? Map.of() : keptByOneShotMode());
+        Optional<EtcdCommand> etcdNow = precedesEtcd() ? Optional.empty() : runningEtcd();
+        Map<String, String> variables = new HashMap<>(etcdNow.isPresent() ? Map.of() : keptByOneShotMode());
         variables.putAll(ProcessVariables.withoutSettings());
-        running.ifPresent(etcd -> {
+        etcdNow.ifPresent(etcd -> {
             variables.keySet().removeIf(name -> name.matches(EtcdOptions.PROXY_VARIABLES));
             variables.putAll(etcd.variables());
         });
@@ -128,9 +152,9 @@ final class NextEtcdStartReader {
         }
         return readerFor(() -> ProgramLocator.find("etcd"))
                 .of(new EtcdCommand(
-                        running.map(EtcdCommand::arguments).orElse(List.of()),
+                        etcdNow.map(EtcdCommand::arguments).orElse(List.of()),
                         variables,
-                        running.map(EtcdCommand::directory).orElse(Path.of(""))));
+                        etcdNow.map(EtcdCommand::directory).orElse(Path.of(""))));
     }
 
     private Map<String, String> lastVariables() {

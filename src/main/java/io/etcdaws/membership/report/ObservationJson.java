@@ -65,7 +65,7 @@ public final class ObservationJson {
         }
     }
 
-    private record Service(String version, String clusterVersion, boolean healthy) {}
+    private record Service(String version, String clusterVersion, boolean healthy, boolean leads, boolean learner) {}
 
     private ObservationJson() {}
 
@@ -120,7 +120,12 @@ public final class ObservationJson {
                 Json.merged(
                         peer,
                         Cluster.of(serving.cluster(), serving.members()),
-                        new Service(serving.versions().server(), serving.clusterVersion(), serving.healthy()));
+                        new Service(
+                                serving.versions().server(),
+                                serving.clusterVersion(),
+                                serving.healthy(),
+                                serving.leads(),
+                                serving.learner()));
             case Forming(var cluster, var members) -> Json.merged(peer, Cluster.of(cluster, members));
             case HoldsData(var cluster, var members, var _) -> Json.merged(peer, Cluster.of(cluster, members));
             case NotServing _, Silent _, Rejected _ -> Json.merged(peer);

@@ -14,6 +14,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.StringJoiner;
 
 /** Formats the output of {@code plan}. {@code unknown} lists what only periodic mode knows, and may make it decide differently. */
@@ -22,8 +23,10 @@ public record PlanReport(
         Observation observation,
         Instant observedAt,
         List<String> unknown,
-        PeersFileSettings peersFile) {
-    private record Plan(JsonElement decision, List<String> unknown, JsonElement observation) {}
+        PeersFileSettings peersFile,
+        OptionalLong databaseRevision) {
+    private record Plan(
+            JsonElement decision, List<String> unknown, JsonElement observation, OptionalLong databaseRevision) {}
 
     private record PlannedFile(String peersFile, Optional<String> content, Optional<String> contentProblem) {}
 
@@ -67,7 +70,7 @@ public record PlanReport(
         JsonElement decided = decision instanceof WritePeersFile write
                 ? Json.merged(DecisionJson.of(decision), fileOf(write))
                 : DecisionJson.of(decision);
-        return new Plan(decided, unknown, ObservationJson.of(observation, observedAt));
+        return new Plan(decided, unknown, ObservationJson.of(observation, observedAt), databaseRevision);
     }
 
     private PlannedFile fileOf(WritePeersFile write) {

@@ -3,6 +3,7 @@ package io.etcdaws.model.advice;
 import io.etcdaws.model.etcd.ClusterId;
 import java.time.Instant;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** The commands of etcd-aws that messages advise. {@code AdvisedCommandsTest} gives each of them to the parser. */
 public final class EtcdAwsCommand {
@@ -11,7 +12,6 @@ public final class EtcdAwsCommand {
 
     public static final ShellCommand HELP = own("help");
     public static final ShellCommand STATUS = own("status");
-    public static final ShellCommand STATUS_OF_A_GROUP = own("status --group NAME");
     public static final ShellCommand DOCTOR = own("doctor");
     public static final ShellCommand PLAN = own("plan");
     public static final ShellCommand USAGE = own("usage");
@@ -30,6 +30,8 @@ public final class EtcdAwsCommand {
     public static final ShellCommand SETUP_WITH_OLD_ETCD = own("setup --again --etcd OLD");
     public static final ShellCommand COMPACT_HOURLY = own("setup --again --etcd-set ETCD_AUTO_COMPACTION_RETENTION=1h");
     public static final ShellCommand IAM_POLICY = own("iam-policy");
+    public static final ShellCommand IAM_POLICY_FOR_AGENT = own("iam-policy agent");
+    public static final ShellCommand INSTALL_AGENT = own("setup --again --session-manager");
 
     public static final ShellCommand SAVE_SNAPSHOT = own("snapshot save");
     public static final ShellCommand LIST_SNAPSHOTS = own("snapshot list");
@@ -100,6 +102,22 @@ public final class EtcdAwsCommand {
 
     public static ShellCommand setQuota(long bytes) {
         return own("setup --again --etcd-set", "ETCD_QUOTA_BACKEND_BYTES=" + bytes);
+    }
+
+    public static ShellCommand iamPolicyForOperator(String group) {
+        return own("iam-policy operator --group", group);
+    }
+
+    /** Returns a command of etcd-aws as an operator types it on any machine. */
+    public static ShellCommand inGroup(String group, ShellCommand command) {
+        return new PlainShellCommand(Stream.concat(
+                        Stream.of(PROGRAM, "--group", group),
+                        command.words().stream().skip(1))
+                .toList());
+    }
+
+    public static ShellCommand setEverywhere(String group, boolean isOfEtcd, String variable) {
+        return inGroup(group, own("setup --again " + (isOfEtcd ? "--etcd-set" : "--set"), variable + "=VALUE"));
     }
 
     /** Whether it is the command with this name, such as {@code snapshot restore}, with any arguments. */

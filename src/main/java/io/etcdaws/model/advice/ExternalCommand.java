@@ -158,4 +158,8 @@ public final class ExternalCommand {
     private static PlainShellCommand ofGroup(String action, String group) {
         return PlainShellCommand.of("aws autoscaling " + action + " --auto-scaling-group-name", group);
     }
+
+    public static ShellCommand logIn(String instance) {
+        return PlainShellCommand.of("aws ssm start-session --target", instance);
+    }
 }

@@ -159,6 +159,8 @@ public record Finding(Kind kind, Optional<String> subject, Problem problem, Heal
         TAG_MISSING(HealthCheckName.TAG, Source.DIAGNOSIS, Rank.FAULT),
         WRONG_ETCD(HealthCheckName.VERSIONS, Source.DIAGNOSIS, Rank.FAULT),
         QUOTAS_DIFFER(HealthCheckName.SETTINGS, Source.DIAGNOSIS, Rank.WARNING),
+        SETTINGS_DIFFER(HealthCheckName.SETTINGS, Source.DIAGNOSIS, Rank.WARNING),
+        RESTART_PENDING(HealthCheckName.SETTINGS, Source.DIAGNOSIS, Rank.WARNING),
         CLOCK_OFF(HealthCheckName.CLOCK, Source.DIAGNOSIS, Rank.FAULT),
         DISK_SLOW(HealthCheckName.DISK, Source.DIAGNOSIS, Rank.FAULT),
         NO_DATA(HealthCheckName.DATA, Source.DIAGNOSIS, Rank.SYMPTOM),

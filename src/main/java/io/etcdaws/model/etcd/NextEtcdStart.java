@@ -1,5 +1,7 @@
 package io.etcdaws.model.etcd;
 
+import java.time.Instant;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -9,6 +11,7 @@ import java.util.Optional;
  * @param otherDirectory an option that gives etcd another directory than the one in which etcd-aws looks for its data
  * @param configFile the file that etcd was found to read instead of the peers file
  * @param forcedStartNote what this node remembers about {@code --force-new-cluster}
+ * @param running only read if the unit has all options
  */
 public record NextEtcdStart(
         EtcdOptions options,
@@ -16,7 +19,11 @@ public record NextEtcdStart(
         long databaseBytes,
         Optional<EtcdOption> otherDirectory,
         Optional<EtcdConfigFile> configFile,
-        Optional<StartNote> forcedStartNote) {
+        Optional<StartNote> forcedStartNote,
+        Optional<Running> running) {
+    /** The options of the etcd that runs, and when this process first saw it. */
+    public record Running(Map<String, EtcdOption> options, Instant seenAt) {}
+
     public static final NextEtcdStart UNKNOWN = of(EtcdOptions.UNKNOWN, 0);
 
     /** How far the places of etcd's options could be read. */
@@ -35,18 +42,35 @@ public record NextEtcdStart(
 
     public static NextEtcdStart of(EtcdOptions options, long databaseBytes) {
         return new NextEtcdStart(
-                options, Reading.NO_SYSTEMD, databaseBytes, Optional.empty(), Optional.empty(), Optional.empty());
+                options,
+                Reading.NO_SYSTEMD,
+                databaseBytes,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty());
     }
 
     public NextEtcdStart with(Reading other) {
-        return new NextEtcdStart(options, other, databaseBytes, otherDirectory, configFile, forcedStartNote);
+        return new NextEtcdStart(options, other, databaseBytes, otherDirectory, configFile, forcedStartNote, running);
     }
 
     public NextEtcdStart with(Optional<EtcdConfigFile> found) {
-        return new NextEtcdStart(options, reading, databaseBytes, otherDirectory, found, forcedStartNote);
+        return new NextEtcdStart(options, reading, databaseBytes, otherDirectory, found, forcedStartNote, running);
     }
 
     public NextEtcdStart withNote(Optional<StartNote> note) {
-        return new NextEtcdStart(options, reading, databaseBytes, otherDirectory, configFile, note);
+        return new NextEtcdStart(options, reading, databaseBytes, otherDirectory, configFile, note, running);
+    }
+
+    public NextEtcdStart beside(Optional<Running> etcd) {
+        return new NextEtcdStart(options, reading, databaseBytes, otherDirectory, configFile, forcedStartNote, etcd);
+    }
+
+    /** Returns whether all options are known, and are flags or variables. Only those can be compared with the options of a process. */
+    public boolean isComparable() {
+        return reading == Reading.WHOLE_UNIT
+                && options.complete()
+                && options.file().isEmpty();
     }
 }

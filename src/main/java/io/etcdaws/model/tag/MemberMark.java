@@ -8,7 +8,7 @@ import java.util.Optional;
 
 /**
  * What the group remembers about the voter on one instance, because the instance's own disks can lose it. The text is
- * {@code INSTANCE CLUSTER [MEMBER ENTRY [periodic]] [confirms=CLUSTER]}.
+ * {@code INSTANCE CLUSTER [MEMBER ENTRY [periodic]] [confirms=CLUSTER] [SETTINGS]}.
  *
  * @param cluster for a founder, the id under which the group's tag has announced the cluster
  * @param member empty for a founder, whose id is not known before etcd has started
@@ -22,12 +22,13 @@ public record MemberMark(
         Optional<MemberId> member,
         long entry,
         boolean periodic,
-        Optional<ClusterId> confirms) {
+        Optional<ClusterId> confirms,
+        Optional<MemberSettings> settings) {
     private static final String PERIODIC = "periodic";
     private static final String CONFIRMS = "confirms=";
 
     public MemberMark(InstanceId instance, ClusterId cluster, Optional<MemberId> member, long entry, boolean periodic) {
-        this(instance, cluster, member, entry, periodic, Optional.empty());
+        this(instance, cluster, member, entry, periodic, Optional.empty(), Optional.empty());
     }
 
     /** Returns the mark that comes before the first start of etcd. */
@@ -51,8 +52,14 @@ public record MemberMark(
                     .map(word -> ClusterId.parseHex(word.substring(CONFIRMS.length())))
                     .findFirst();
             return InstanceId.fromName(words.getFirst())
-                    .map(instance ->
-                            new MemberMark(instance, cluster, member, entry, words.contains(PERIODIC), confirms));
+                    .map(instance -> new MemberMark(
+                            instance,
+                            cluster,
+                            member,
+                            entry,
+                            words.contains(PERIODIC),
+                            confirms,
+                            MemberSettings.in(words)));
         } catch (IllegalArgumentException _) {
             return Optional.empty();
         }
@@ -63,11 +70,15 @@ public record MemberMark(
     }
 
     public MemberMark at(long later, boolean isPeriodic) {
-        return new MemberMark(instance, cluster, member, later, isPeriodic);
+        return new MemberMark(instance, cluster, member, later, isPeriodic, Optional.empty(), settings);
+    }
+
+    public MemberMark with(MemberSettings present) {
+        return new MemberMark(instance, cluster, member, entry, periodic, confirms, Optional.of(present));
     }
 
     public MemberMark confirming(ClusterId restored) {
-        return new MemberMark(instance, cluster, member, entry, periodic, Optional.of(restored));
+        return new MemberMark(instance, cluster, member, entry, periodic, Optional.of(restored), Optional.empty());
     }
 
     @Override
@@ -75,6 +86,7 @@ public record MemberMark(
         return instance + " " + cluster
                 + member.map(id -> " " + id + " " + entry + (periodic ? " " + PERIODIC : ""))
                         .orElse("")
-                + confirms.map(id -> " " + CONFIRMS + id).orElse("");
+                + confirms.map(id -> " " + CONFIRMS + id).orElse("")
+                + settings.map(it -> " " + it).orElse("");
     }
 }

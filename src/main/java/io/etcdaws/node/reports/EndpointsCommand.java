@@ -3,19 +3,15 @@ package io.etcdaws.node.reports;
 import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.aws.Instance;
 import io.etcdaws.model.aws.LifecycleState;
+import io.etcdaws.model.tag.MemberSettings;
 import io.etcdaws.node.rules.reports.ClientEndpoints;
 import io.etcdaws.node.rules.reports.EndpointsFormat;
 import io.etcdaws.node.rules.reports.PeersFileMembers;
 import io.etcdaws.platform.CommandFailedException;
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.aws.AwsCallException;
-import io.etcdaws.platform.aws.AwsCallListener;
-import io.etcdaws.platform.aws.AwsGroupSource;
 import io.etcdaws.platform.aws.AwsSettings;
-import io.etcdaws.platform.aws.BlockingAwsCall;
-import io.etcdaws.platform.aws.ImdsClient;
-import io.etcdaws.platform.aws.InstanceMetadata;
-import io.etcdaws.platform.aws.OffInstanceMetadata;
+import io.etcdaws.platform.aws.OutsideGroupReader;
 import io.etcdaws.platform.cli.CommandReport;
 import io.etcdaws.platform.cli.CommandSession;
 import io.etcdaws.platform.cli.CommandUsage;
@@ -55,7 +51,7 @@ public final class EndpointsCommand implements MutatingCommand<EndpointsCommand.
                     "--scheme",
                     "SCHEME",
                     matching("(?i)(https?)?", "http or https").andThen(it -> it.toLowerCase(Locale.ROOT)),
-                    "The client scheme, http or https (default: that of the peers file; http for a group).")
+                    "The client scheme, http or https (default: that of the peers file or the group).")
             .repeatable();
     private static final Option<String> PORT = Option.of(
                     "--port", "PORT", matching("[0-9]+", "a number"), "The client port (default: 2379).")
@@ -87,7 +83,7 @@ public final class EndpointsCommand implements MutatingCommand<EndpointsCommand.
                 .withDetails("Exit codes: 0 success, 1 no endpoints found or written, 2 wrong usage.")
                 .withOptions(FORMAT, FILE, GROUP, SCHEME, PORT, WRITE)
                 .withExample("endpoints --format etcdctl", "Print a line for eval that points etcdctl at the members.")
-                .withExample("endpoints --group etcd --scheme https", "List the members from another machine.");
+                .withExample("endpoints --group etcd", "List the members from another machine.");
     }
 
     @Override
@@ -119,11 +115,13 @@ public final class EndpointsCommand implements MutatingCommand<EndpointsCommand.
     private static List<ClientEndpoints.Host> inGroup(CommandSession session, String group)
             throws CommandFailedException {
         List<ClientEndpoints.Host> hosts = new ArrayList<>();
-        for (Instance instance : scan(session, group).instances()) {
+        ScalingGroup found = scan(session, group);
+        String scheme = found.hasMarked(MemberSettings.Trait.HTTPS) ? "https" : "http";
+        for (Instance instance : found.instances()) {
             if (instance.lifecycle().filter(LifecycleState::isInService).isPresent()) {
                 instance.address()
                         .ifPresentOrElse(
-                                address -> hosts.add(new ClientEndpoints.Host("http", address.inUrl())),
+                                address -> hosts.add(new ClientEndpoints.Host(scheme, address.inUrl())),
                                 () -> skip(session, instance.id() + ": EC2 has not reported its address"));
             }
         }
@@ -136,12 +134,8 @@ public final class EndpointsCommand implements MutatingCommand<EndpointsCommand.
 
     private static ScalingGroup scan(CommandSession session, String group) throws CommandFailedException {
         AwsSettings aws = session.settingsFor(Optional.of(group)).aws();
-        InstanceMetadata machine =
-                OffInstanceMetadata.of(aws).orElseGet(() -> ImdsClient.create(session.system(), aws));
-        AwsGroupSource source = AwsGroupSource.create(session.system(), aws, AwsCallListener.NONE);
-        session.atEnd(source::close);
         try {
-            return BlockingAwsCall.await(aws, () -> machine.node().thenCompose(source::scan));
+            return OutsideGroupReader.read(session.system(), aws, session.environment());
         } catch (AwsCallException e) {
             throw failed("cannot read the group " + group + ": " + e.getMessage());
         }

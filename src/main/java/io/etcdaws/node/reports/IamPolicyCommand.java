@@ -74,7 +74,7 @@ public final class IamPolicyCommand implements ReadOnlyCommand {
 
     @Override
     public CommandUsage usage() {
-        return CommandUsage.of("iam-policy", "Print the IAM policy that a node needs for a task.")
+        return CommandUsage.of("iam-policy", "Print the IAM policy that a node or an operator needs.")
                 .withDetails(
                         "member: for periodic mode, which reads the group, completes its lifecycle hooks, tags it, and keeps its data volume.",
                         "once: for one-shot mode, which reads the group and tags it.",
@@ -82,8 +82,11 @@ public final class IamPolicyCommand implements ReadOnlyCommand {
                         "install: for etcd-aws setup --signal. Add s3:GetObject and your secrets yourself.",
                         "metrics: for etcd-aws setup --metrics.",
                         "audit: for etcd-aws setup --audit-log /etcd-aws/NAME, with the same NAME as --group, and for a copy below that name.",
-                        "snapshots: for snapshots in the bucket that --bucket names.")
-                .withArgument("TASK", "member (default), once, proxy, install, metrics, audit or snapshots.")
+                        "snapshots: for snapshots in the bucket that --bucket names.",
+                        "agent: for the agent of Systems Manager on a node, which etcd-aws --group needs.",
+                        "operator: for a person or a pipeline that runs etcd-aws --group NAME. It gives the rights of root on the instances of that group.")
+                .withArgument(
+                        "TASK", "member (default), once, proxy, install, metrics, audit, snapshots, agent or operator.")
                 .withOptions(GROUP, WITHOUT, REGION, ACCOUNT, PARTITION, BUCKET, KMS_KEY)
                 .withExample(
                         "iam-policy member --group etcd", "Print a --policy-document for aws iam put-role-policy.");
@@ -124,6 +127,13 @@ public final class IamPolicyCommand implements ReadOnlyCommand {
             case "member" -> permissions.member(!without.contains("hooks"), !without.contains("tag"));
             case "once" -> permissions.once(!without.contains("tag"));
             case "proxy" -> permissions.proxy();
+            case "agent" -> permissions.agent();
+            case "operator" -> {
+                if (given.value(GROUP).filter(it -> !it.isBlank()).isEmpty()) {
+                    throw new UsageException("operator requires --group");
+                }
+                yield permissions.operator();
+            }
             case "install" -> permissions.install();
             case "metrics" -> permissions.metrics();
             case "audit" -> permissions.audit();

@@ -184,7 +184,12 @@ record GroupSearch(
                 weighted,
                 group.suspendedProcesses().stream()
                         .flatMap(it -> ScalingProcess.named(it.processName()).stream())
-                        .collect(Collectors.toSet()));
+                        .collect(Collectors.toSet()),
+                group.instances().stream()
+                                .map(it -> it.launchTemplate() + " " + it.launchConfigurationName())
+                                .distinct()
+                                .count()
+                        > 1);
     }
 
     private static Instance toInstance(String id, String state, String zone) {

@@ -1,5 +1,6 @@
 package io.etcdaws.platform.cli;
 
+import io.etcdaws.model.aws.InstanceId;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -7,6 +8,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import picocli.CommandLine;
 import picocli.CommandLine.MissingParameterException;
 import picocli.CommandLine.Model.CommandSpec;
@@ -19,12 +21,19 @@ import picocli.CommandLine.UnmatchedArgumentException;
 /** Finds the command that a command line names, and reads its options. Without annotations, because reflection would slow the start down. */
 public final class CommandLineParser {
     /** The word after one of these is never a command. */
-    private static final List<String> WITH_VALUE =
-            List.of(CommonOptions.CONFIG.name(), CommonOptions.OUTPUT.name(), CommonOptions.TIMEOUT.name());
+    private static final List<String> WITH_VALUE = List.of(
+            CommonOptions.CONFIG.name(),
+            CommonOptions.OUTPUT.name(),
+            CommonOptions.TIMEOUT.name(),
+            CommonOptions.GROUP.name(),
+            CommonOptions.INSTANCE.name());
 
     private final CommandTree commands;
     private final List<String> arguments = new ArrayList<>();
     private Command command;
+
+    /** How often {@code --group} stands before the command. After it, some commands have an option of that name. */
+    private int groupsFirst;
 
     public CommandLineParser(CommandTree commands, String... words) {
         this.commands = commands;
@@ -40,6 +49,10 @@ public final class CommandLineParser {
                 wantsHelp = true;
             } else if (child == null) {
                 arguments.add(word);
+                groupsFirst +=
+                        command.equals(commands.root()) && word.split("=", 2)[0].equals(CommonOptions.GROUP.name())
+                                ? 1
+                                : 0;
             } else {
                 command = child;
             }
@@ -78,12 +91,46 @@ public final class CommandLineParser {
         } catch (ParameterException e) {
             throw new UsageException(firstLine(String.valueOf(e.getMessage())));
         }
+        List<ParsedCommandLine.Given> given = given(result);
+        Optional<ParsedCommandLine.Target> target = takeTarget(given);
         return new ParsedCommandLine(
                 command,
-                given(result),
+                given,
                 result.matchedPositionals().stream()
                         .map(it -> it.<String>getValue())
-                        .toList());
+                        .toList(),
+                target);
+    }
+
+    boolean namesGroupFirst() {
+        return groupsFirst > 0;
+    }
+
+    /** Removes the options that say where the command runs. */
+    private Optional<ParsedCommandLine.Target> takeTarget(List<ParsedCommandLine.Given> given) throws UsageException {
+        if (groupsFirst > 1) {
+            throw new UsageException("name only one group");
+        }
+        boolean hasOwn = command.usage().options().stream()
+                .anyMatch(it -> it.name().equals(CommonOptions.GROUP.name()) && !it.equals(CommonOptions.GROUP));
+        Optional<String> group = namesGroupFirst() || !hasOwn ? take(CommonOptions.GROUP, given) : Optional.empty();
+        Optional<InstanceId> instance = take(CommonOptions.INSTANCE, given);
+        if (instance.isPresent() && group.isEmpty()) {
+            throw new UsageException("--instance requires --group NAME before the command");
+        }
+
+        return group.map(it -> new ParsedCommandLine.Target(it, instance));
+    }
+
+    private static <T> Optional<T> take(Option<T> option, List<ParsedCommandLine.Given> given) throws UsageException {
+        Optional<ParsedCommandLine.Given> first =
+                given.stream().filter(it -> it.name().equals(option.name())).findFirst();
+        first.ifPresent(given::remove);
+        try {
+            return first.map(it -> option.parser().apply(it.value()));
+        } catch (IllegalArgumentException e) {
+            throw new UsageException(option.name() + ": " + e.getMessage());
+        }
     }
 
     private static List<ParsedCommandLine.Given> given(ParseResult result) throws UsageException {

@@ -1,6 +1,7 @@
 package io.etcdaws.platform.cli;
 
 import com.google.gson.JsonElement;
+import com.google.gson.JsonNull;
 import com.google.gson.JsonObject;
 import io.etcdaws.model.advice.Fix;
 import io.etcdaws.model.advice.Problem;
@@ -24,6 +25,10 @@ public record CommandReport(String text, JsonElement json, ExitCode exitCode, Op
     /** Of a command that has printed all that it has to say. */
     public static final CommandReport NOTHING =
             new CommandReport("", new JsonObject(), ExitCode.DONE, Optional.empty());
+
+    /** Of a command that has printed its result in each format. */
+    public static final CommandReport PRINTED =
+            new CommandReport("", JsonNull.INSTANCE, ExitCode.DONE, Optional.empty());
 
     private record Failure(String error, String cause, List<Fix.Shown> advice, int exitCode) {}
 
@@ -70,7 +75,7 @@ public record CommandReport(String text, JsonElement json, ExitCode exitCode, Op
     }
 
     public String as(OutputFormat format) {
-        if (format == OutputFormat.TEXT) {
+        if (format == OutputFormat.TEXT || json.isJsonNull()) {
             return text;
         }
         if (format == OutputFormat.JSON_STREAM && json.isJsonArray()) {

@@ -18,19 +18,31 @@ import java.io.IOException;
 import java.nio.file.InvalidPathException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs a command line. Prints the result or the failure, and chooses the exit code. */
-public record CommandRunner(CommandTree commands, Map<String, String> environment, Terminal terminal) {
+/**
+ * Runs a command line. Prints the result or the failure, and chooses the exit code.
+ *
+ * @param isOffInstance whether this machine is known to be no instance
+ */
+public record CommandRunner(
+        CommandTree commands, Map<String, String> environment, Terminal terminal, BooleanSupplier isOffInstance) {
+    public CommandRunner(CommandTree commands, Map<String, String> environment, Terminal terminal) {
+        this(commands, environment, terminal, () -> false);
+    }
+
     public ExitCode run(String... arguments) {
         CommandLineParser parser = new CommandLineParser(commands, arguments);
         OutputFormat format = parser.output();
         try {
             ParsedCommandLine parsedCommandLine = parse(parser, arguments);
             format = parsedCommandLine.output();
-            CommandReport report = run(parsedCommandLine).withProblem(it -> commands.reportedBy(parsedCommandLine, it));
+            CommandReport report = withWayFromElsewhere(run(parsedCommandLine), parsedCommandLine)
+                    .withProblem(it -> commands.reportedBy(parsedCommandLine, it));
             ExitCode code = print(report, format);
             report.problem().ifPresent(why -> log().error("{}", why.withRemark("exit code " + code.code())));
             return code;
@@ -55,7 +67,10 @@ public record CommandRunner(CommandTree commands, Map<String, String> environmen
         try {
             return parser.parse();
         } catch (UsageException e) {
-            ParsedCommandLine empty = new ParsedCommandLine(parser.command(), List.of(), List.of());
+            if (parser.namesGroupFirst()) {
+                throw e;
+            }
+            ParsedCommandLine empty = new ParsedCommandLine(parser.command(), List.of(), List.of(), Optional.empty());
             try (CommandSession session = new CommandSession(empty, commands, environment, terminal)) {
                 parser.command().misused(List.of(arguments), e, session);
             }
@@ -75,14 +90,23 @@ public record CommandRunner(CommandTree commands, Map<String, String> environmen
                     new TreeMap<>(Map.of("version", Version.read(), "commit", Version.commit())));
         }
         command.check(parsedCommandLine);
-        parsedCommandLine.warnings().forEach(warning -> terminal.errors().println("etcd-aws: " + warning));
+        if (parsedCommandLine.target().isEmpty()) {
+            parsedCommandLine.warnings().forEach(warning -> terminal.errors().println("etcd-aws: " + warning));
+            if (fromElsewhere(parsedCommandLine).isPresent() && isOffInstance.getAsBoolean()) {
+                return CommandReport.NOTHING.failing(
+                        ExitCode.METADATA, "this machine is no EC2 instance, and the command works on a member");
+            }
+        }
         try (CommandSession session = new CommandSession(parsedCommandLine, commands, environment, terminal)) {
             // Periodic mode and the sandbox do not end. Outside a terminal, only a command's own steps are shown.
             if (terminal.isInteractive()
                     && (command instanceof ReadOnlyCommand || command instanceof MutatingCommand)) {
                 session.progress("Working");
             }
-            return command.run(session);
+            Optional<ParsedCommandLine.Target> target = parsedCommandLine.target();
+            return target.isPresent()
+                    ? commands.relay().orElseThrow().run(target.get(), session)
+                    : command.run(session);
         } catch (CommandFailedException e) {
             return CommandReport.of("", e.details()).failing(e.exitCode(), e.problem());
         } catch (CredentialsException e) {
@@ -94,6 +118,19 @@ public record CommandRunner(CommandTree commands, Map<String, String> environmen
         } catch (IOException e) {
             return CommandReport.NOTHING.failing(e);
         }
+    }
+
+    private CommandReport withWayFromElsewhere(CommandReport report, ParsedCommandLine line) {
+        boolean mayBeElsewhere = report.exitCode() == ExitCode.METADATA || report.exitCode() == ExitCode.GROUP;
+        return mayBeElsewhere
+                ? report.withProblem(it -> it.then(fromElsewhere(line).orElse(Fix.NONE)))
+                : report;
+    }
+
+    private Optional<Fix> fromElsewhere(ParsedCommandLine line) {
+        return line.target().isPresent() || line.command().usage().name().isEmpty()
+                ? Optional.empty()
+                : commands.relay().flatMap(it -> it.fromElsewhere(line));
     }
 
     private static Problem problemOf(EtcdException failure) {

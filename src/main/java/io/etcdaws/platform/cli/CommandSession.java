@@ -69,15 +69,24 @@ public final class CommandSession implements AutoCloseable {
     /** Loads the settings at the first call. With a group, this machine looks at that group from outside, as a proxy does. */
     public Settings settingsFor(Optional<String> group) {
         if (settings == null) {
-            CommandLineOverrides overrides = CommandLineOverrides.observing(
-                    parsedCommandLine.value(CommonOptions.CONFIG), parsedCommandLine.value(CommonOptions.TIMEOUT));
-            settings = Settings.load(overrides.lookingAt(group), environment);
+            settings = Settings.load(overrides().lookingAt(group), environment);
             Logging.applyForCommand(settings.process().log());
             settings.warnings()
                     .forEach(warning ->
                             LoggerFactory.getLogger(CommandSession.class).warn("{}", warning));
         }
         return settings;
+    }
+
+    /** Loads the settings again, with the values that the group tells in place of the defaults. */
+    public Settings settingsFor(String group, Map<String, String> ofGroup) {
+        settings = Settings.load(overrides().lookingAt(Optional.of(group)).withDefaults(ofGroup), environment);
+        return settings;
+    }
+
+    private CommandLineOverrides overrides() {
+        return CommandLineOverrides.observing(
+                parsedCommandLine.value(CommonOptions.CONFIG), parsedCommandLine.value(CommonOptions.TIMEOUT));
     }
 
     /** Returns the one object of this type that all steps of the command share. */
@@ -114,16 +123,25 @@ public final class CommandSession implements AutoCloseable {
         return display.begin(label);
     }
 
+    /** Reads the answer to a question that is printed already. Empty if nobody can answer. */
+    public Optional<String> answer() {
+        Optional<String> answer = terminal.readLine();
+        display.answered();
+        return answer;
+    }
+
     public boolean confirm(String question) throws CommandFailedException {
         PrintStream dialog = terminal.dialog(parsedCommandLine.output());
         dialog.print(question + " [y/N] ");
         dialog.flush();
-        String answer = terminal.readLine()
-                .orElseThrow(
+        String answer = answer().orElseThrow(
                         () -> new CommandFailedException(
                                 ExitCode.CONFIGURATION,
                                 "cannot ask for confirmation without a terminal. Read the plan above, then add --yes. Nothing was changed"));
-        display.answered();
+        return isYes(answer);
+    }
+
+    public static boolean isYes(String answer) {
         return answer.strip().toLowerCase(Locale.ROOT).matches("y(es)?");
     }
 

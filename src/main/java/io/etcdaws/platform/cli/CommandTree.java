@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -16,7 +17,11 @@ import java.util.stream.Stream;
  * @param root runs if the command line names no command
  * @param topics only created if they are needed, so that the root starts fast
  */
-public record CommandTree(Command root, Supplier<List<Topic>> topics) {
+public record CommandTree(Command root, Supplier<List<Topic>> topics, Optional<GroupRelay> relay) {
+    public CommandTree(Command root, Supplier<List<Topic>> topics) {
+        this(root, topics, Optional.empty());
+    }
+
     /** The heading of the commands that no operator types. The help only names them. */
     public static final String INTERNAL = "Used by units and scripts";
 
@@ -92,8 +97,9 @@ public record CommandTree(Command root, Supplier<List<Topic>> topics) {
         if (command instanceof ReadOnlyCommand) {
             hidden.add(CommonOptions.DRY_RUN);
         }
-        hidden.add(CommonOptions.VERSION);
-        hidden.removeAll(command.usage().options());
+        hidden.addAll(List.of(CommonOptions.VERSION, CommonOptions.GROUP, CommonOptions.INSTANCE));
+        hidden.removeIf(it ->
+                command.usage().options().stream().anyMatch(own -> own.name().equals(it.name())));
         return hidden;
     }
 }

@@ -1,5 +1,6 @@
 package io.etcdaws.platform.cli;
 
+import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.platform.config.Durations;
 import io.etcdaws.platform.config.UserPathCheck;
 import java.nio.file.Path;
@@ -29,6 +30,13 @@ public final class CommonOptions {
             CommonOptions::duration,
             "How long to wait for AWS and the other nodes, such as 90s or 5m.");
 
+    public static final Option<String> GROUP = Option.of(
+            "--group",
+            "NAME",
+            CommonOptions::name,
+            "Before a command: run it on the right member of this auto scaling group, through Systems Manager.");
+    public static final Option<InstanceId> INSTANCE = Option.of(
+            "--instance", "ID", CommonOptions::instance, "With --group: run the command only on this instance.");
     public static final Option<String> FORCE_EMPTY_CLUSTER = Option.text(
                     "--force-empty-cluster",
                     "CLUSTER",
@@ -42,5 +50,18 @@ public final class CommonOptions {
     public static Duration duration(String text) {
         return Durations.parse(text)
                 .orElseThrow(() -> new IllegalArgumentException("'" + text + "' is not " + Durations.ALLOWED));
+    }
+
+    public static String name(String text) {
+        if (text.isBlank()) {
+            throw new IllegalArgumentException("the name is empty");
+        }
+        return text;
+    }
+
+    private static InstanceId instance(String text) {
+        return InstanceId.fromName(text)
+                .orElseThrow(() -> new IllegalArgumentException(
+                        "'" + text + "' is not the id of an instance, such as i-0123456789abcdef0"));
     }
 }

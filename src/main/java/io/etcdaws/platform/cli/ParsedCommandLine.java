@@ -1,6 +1,7 @@
 package io.etcdaws.platform.cli;
 
 import io.etcdaws.model.advice.ShellCommand;
+import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.platform.config.Durations;
 import io.etcdaws.platform.config.UserTime;
 import java.time.Duration;
@@ -12,8 +13,12 @@ import java.util.stream.Stream;
  * A parsed command line. Each value was checked by the parser of its option.
  *
  * @param given the options, in the order of the command line
+ * @param target where the command runs; empty for this machine
  */
-public record ParsedCommandLine(Command command, List<Given> given, List<String> arguments) {
+public record ParsedCommandLine(Command command, List<Given> given, List<String> arguments, Optional<Target> target) {
+    /** The values of {@code --group} and {@code --instance}. */
+    public record Target(String group, Optional<InstanceId> instance) {}
+
     /** An option with its value as it was typed, which is empty for a flag. */
     public record Given(String name, String value) {}
 

@@ -4,6 +4,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigValueFactory;
 import io.etcdaws.model.DecisionPolicy;
+import io.etcdaws.model.tag.ComparedSettings;
 import io.etcdaws.platform.aws.AwsSettings;
 import io.etcdaws.platform.datadir.EtcdData;
 import io.etcdaws.platform.etcd.EtcdSettings;
@@ -66,12 +67,14 @@ public record Settings(
     /**
      * The process of etcd-aws itself.
      *
+     * @param compared the {@link ComparedSettings#OWN compared settings} that differ from their defaults
      * @param libraries the settings of Pekko
      */
     public record ProcessPart(
             Optional<InetSocketAddress> managementAddress,
             Optional<InetSocketAddress> metricsAddress,
             LogPart log,
+            Map<String, String> compared,
             Config libraries) {}
 
     /** etcd's data directory, and who has named it. */
@@ -140,7 +143,8 @@ public record Settings(
     public Settings withSlowTicks() {
         Config slow =
                 process.libraries().withValue("pekko.scheduler.tick-duration", ConfigValueFactory.fromAnyRef("250ms"));
-        ProcessPart idle = new ProcessPart(process.managementAddress(), process.metricsAddress(), process.log(), slow);
+        ProcessPart idle = new ProcessPart(
+                process.managementAddress(), process.metricsAddress(), process.log(), process.compared(), slow);
         return new Settings(policy, local, etcd, aws, reconcile, compareIntervalPerGigabyte, backup, idle, warnings);
     }
 
@@ -182,6 +186,7 @@ public record Settings(
     /** Any invalid setting causes a {@link ConfigurationException}. */
     public static Settings load(CommandLineOverrides overrides, Map<String, String> environment) {
         NetworkSettings network = new NetworkSettings(environment, System.getProperties());
-        return new SettingsLoader(new SettingsSources().read(overrides, environment), network).load(overrides);
+        return new SettingsLoader(new SettingsSources().read(overrides, environment), network, environment)
+                .load(overrides);
     }
 }

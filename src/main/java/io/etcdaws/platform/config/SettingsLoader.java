@@ -3,6 +3,7 @@ package io.etcdaws.platform.config;
 import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.etcd.InitialCluster;
+import io.etcdaws.model.tag.ComparedSettings;
 import io.etcdaws.platform.aws.AwsSettings;
 import io.etcdaws.platform.aws.AwsSettings.IpFamily;
 import io.etcdaws.platform.config.ReconcileSettings.Mode;
@@ -21,11 +22,13 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.slf4j.event.Level;
 
 /** Builds the settings and checks them against each other. */
-record SettingsLoader(SettingsReader reader, NetworkSettings network) {
+record SettingsLoader(SettingsReader reader, NetworkSettings network, Map<String, String> environment) {
     private static final int MOST_ATTEMPTS = 1000;
     private static final int MISSED_TURNS = 3;
     private static final Duration FIRST_BACK_OFF = Duration.ofMillis(200);
@@ -46,6 +49,10 @@ record SettingsLoader(SettingsReader reader, NetworkSettings network) {
     Settings load(CommandLineOverrides overrides) {
         ReconcileSettings reconcile = reconcile(overrides.mode());
         EtcdSettings etcd = etcd();
+        // From outside, the group tells the schemes.
+        if (overrides.group().isEmpty()) {
+            requireTlsWhereItIsSetUp(etcd);
+        }
         DataDirectoryPart dataDirectory = dataDirectory();
         DecisionPolicy policy = policy(etcd, overrides);
         requireShortScanAge(policy);
@@ -71,8 +78,20 @@ record SettingsLoader(SettingsReader reader, NetworkSettings network) {
                         reader.listenAddress("management.metrics-address"),
                         new LogPart(
                                 reader.choice("log.level", Level.class), reader.choice("log.format", LogFormat.class)),
+                        compared(),
                         reader.libraries()),
                 warnings(etcd, policy, reconcile));
+    }
+
+    private Map<String, String> compared() {
+        Map<String, String> values = new TreeMap<>();
+        for (String name : ComparedSettings.OWN) {
+            (ComparedSettings.isVariable(name)
+                            ? Optional.ofNullable(environment.get(name)).filter(it -> !it.isBlank())
+                            : reader.unlessDefault(name))
+                    .ifPresent(it -> values.put(name, it));
+        }
+        return values;
     }
 
     private DataDirectoryPart dataDirectory() {
@@ -203,7 +222,7 @@ record SettingsLoader(SettingsReader reader, NetworkSettings network) {
         if (etcd.clientHttpPort().equals(Optional.of(etcd.peerPort()))) {
             throw reader.invalid("etcd.client-http-port", "another port than etcd.peer-port");
         }
-        requireTlsWhereItIsSetUp(etcd);
+
         return etcd;
     }
 

@@ -55,6 +55,25 @@ public record SettingsReader(Config given, Config merged, Set<String> warnings) 
         return isSet(key) ? Optional.of(value(key)) : Optional.empty();
     }
 
+    /** Returns the value in one spelling, so that 1h equals 60m. Empty if it means the default. */
+    Optional<String> unlessDefault(String key) {
+        String byDefault = spelled(
+                String.valueOf(SettingsSources.DEFAULTS.getValue(full(key)).unwrapped()));
+        return Optional.of(spelled(value(key))).filter(it -> !it.equals(byDefault));
+    }
+
+    private static String spelled(String value) {
+        return Durations.parse(value)
+                .map(Duration::toString)
+                .or(() -> SnapshotLocations.parseSetting(value)
+                        .map(it -> it.toString().replaceFirst("/+$", "")))
+                .orElseGet(() -> value.matches("(?i)true|yes|on|1")
+                        ? "on"
+                        : value.matches("(?i)false|no|off|0")
+                                ? "off"
+                                : value.matches("[A-Za-z0-9]{1,7}") ? value.toLowerCase(Locale.ROOT) : value);
+    }
+
     boolean isSet(String key) {
         return !value(key).isEmpty();
     }

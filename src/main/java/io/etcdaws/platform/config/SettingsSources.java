@@ -22,7 +22,7 @@ final class SettingsSources {
     private static final Set<ConfigValueType> NOT_SINGLE =
             Set.of(ConfigValueType.OBJECT, ConfigValueType.LIST, ConfigValueType.NULL);
 
-    private static final Config DEFAULTS = ConfigFactory.parseResources(
+    static final Config DEFAULTS = ConfigFactory.parseResources(
                     SettingsSources.class.getClassLoader(), "application.conf")
             .resolve();
 
@@ -66,7 +66,9 @@ final class SettingsSources {
                         .withFallback(given);
             }
         }
-        return new SettingsReader(given, given.withFallback(DEFAULTS), warnings);
+        Config ofGroup =
+                ConfigFactory.parseMap(overrides.ofGroup(), "the group's tags").atPath(ROOT);
+        return new SettingsReader(given, given.withFallback(ofGroup).withFallback(DEFAULTS), warnings);
     }
 
     private void requireKnown(String prefix, ConfigObject section) {

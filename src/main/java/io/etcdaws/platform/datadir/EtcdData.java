@@ -30,6 +30,7 @@ import java.time.format.DateTimeFormatter;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -359,5 +360,14 @@ public final class EtcdData implements RestoreTargetData {
 
     private boolean hasSeparateLog() {
         return !log.startsWith(member);
+    }
+
+    /** Returns the revision of the database. It is only a hint while etcd writes, and empty if the file cannot be read. */
+    public OptionalLong revision() {
+        try (DatabaseFile database = new DatabaseFile(files().database())) {
+            return OptionalLong.of(database.revision());
+        } catch (IOException _) {
+            return OptionalLong.empty();
+        }
     }
 }

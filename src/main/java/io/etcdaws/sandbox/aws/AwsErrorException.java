@@ -26,4 +26,8 @@ public final class AwsErrorException extends RuntimeException {
     static AwsErrorException validation(String message) {
         return new AwsErrorException("ValidationError", message);
     }
+
+    String code() {
+        return code;
+    }
 }

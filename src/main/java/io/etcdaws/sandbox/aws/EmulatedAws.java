@@ -45,6 +45,8 @@ public class EmulatedAws {
 
     private final Map<String, ServerBinding> metadata = new ConcurrentHashMap<>();
 
+    private volatile Optional<SystemsManagerApi> systemsManager = Optional.empty();
+
     public EmulatedAws(ActorSystem<?> system, EmulatedGroup emulatedGroup) {
         this.system = system;
         this.emulatedGroup = emulatedGroup;
@@ -103,8 +105,22 @@ public class EmulatedAws {
         }
         return request.entity()
                 .toStrict(MOST_MILLIS, MAX_BODY_BYTES, system)
-                .thenApply(body -> AwsQueryRequest.parse(body.getData().utf8String()))
-                .thenCompose(query -> api(query, request));
+                .thenApply(body -> body.getData().utf8String())
+                .thenCompose(body -> request.getHeader("X-Amz-Target")
+                        .map(HttpHeader::value)
+                        .filter(it -> it.startsWith(SystemsManagerApi.TARGET))
+                        .map(target -> systemsManager(target.substring(SystemsManagerApi.TARGET.length()), body))
+                        .orElseGet(() -> api(AwsQueryRequest.parse(body), request)));
+    }
+
+    /** Gives the instances an agent of Systems Manager. */
+    public void connect(SystemsManagerApi.Agents agents) {
+        systemsManager = Optional.of(new SystemsManagerApi(emulatedGroup, agents));
+    }
+
+    CompletionStage<HttpResponse> systemsManager(String action, String body) {
+        return completedFuture(
+                systemsManager.map(it -> it.answer(action, body)).orElseGet(() -> plain(404, "404 - Not Found")));
     }
 
     CompletionStage<HttpResponse> api(AwsQueryRequest query, HttpRequest request) {

@@ -30,7 +30,7 @@ import java.util.function.Predicate;
  * #TERMINATE_HOOK}. Time only passes in {@link #advance}. It is thread-safe.
  */
 public class EmulatedGroup {
-    static final String REGION = "us-east-1";
+    public static final String REGION = "us-east-1";
     static final String LAUNCH_HOOK = "etcd-aws-launch";
     static final String TERMINATE_HOOK = "etcd-aws-terminate";
     static final int MAX_SIZE = 9;

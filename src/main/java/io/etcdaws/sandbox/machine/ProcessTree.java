@@ -8,6 +8,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 import java.util.stream.Stream;
 
 /** Starts and signals a process with its descendants. */
@@ -53,5 +56,16 @@ public final class ProcessTree {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** Runs a command, which stays in {@code running} until all of its output is shown. */
+    static void run(ProcessBuilder command, Set<Process> running, Consumer<String> output, IntConsumer exitCode) {
+        Process process = start(command.redirectErrorStream(true));
+        running.add(process);
+        BackgroundIo.readLines(process.getInputStream(), output)
+                .handle((_, _) -> process) // A kill may close the output first.
+                .thenCompose(Process::onExit)
+                .thenAccept(ended -> exitCode.accept(ended.exitValue()))
+                .whenComplete((_, _) -> running.remove(process));
     }
 }

@@ -12,7 +12,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -51,6 +51,21 @@ public final class SandboxMachine {
             SandboxNetwork network,
             SocketOwners owners,
             boolean automaticRecovery) {
+        /** Returns the variables that lead to the emulated AWS, and hide the user's own profiles. */
+        Map<String, String> credentials() {
+            return new HashMap<>(Map.of(
+                    "AWS_ENDPOINT_URL",
+                    apis,
+                    "AWS_ACCESS_KEY_ID",
+                    "sandbox",
+                    "AWS_SECRET_ACCESS_KEY",
+                    "sandbox",
+                    "AWS_CONFIG_FILE",
+                    "/dev/null",
+                    "AWS_SHARED_CREDENTIALS_FILE",
+                    "/dev/null"));
+        }
+
         /** Returns when the newest snapshot was saved. */
         public Optional<Instant> newestSnapshot() {
             return subdirectories(snapshots.toFile())
@@ -82,6 +97,7 @@ public final class SandboxMachine {
     private final String metadata;
     private final NodeServices services;
     private final List<PortProxy> proxies;
+    private final SandboxAgent agent;
     private final NodeLog onceLog;
     private final NodeLog periodicLog;
     private boolean hangs;
@@ -103,6 +119,7 @@ public final class SandboxMachine {
                 new NodeServices.Setup(directory, environment(), List.of(), command(), ONCE_LOG, etcd);
         this.services = new NodeServices(() -> setup, RESTART_PAUSE);
         services.etcd().enable();
+        this.agent = new SandboxAgent(directory, environment(), command());
         this.proxies = List.of(new PortProxy(host, instance, CLIENT_PORT), new PortProxy(host, instance, PEER_PORT));
     }
 
@@ -141,7 +158,13 @@ public final class SandboxMachine {
 
     List<Long> pids() {
         Stream<Long> others = operatorCommands.stream().map(ProcessTree::pids).flatMap(List::stream);
-        return Stream.concat(services.pids().stream(), others).toList();
+        return Stream.of(services.pids().stream(), others, agent.pids().stream())
+                .flatMap(it -> it)
+                .toList();
+    }
+
+    SandboxAgent agent() {
+        return agent;
     }
 
     void supervise() {
@@ -188,14 +211,7 @@ public final class SandboxMachine {
         Map<String, String> environment = environment();
         environment.put("ETCDCTL_ENDPOINTS", etcdUrl());
         environment.put("LC_ALL", "C.UTF-8");
-        ProcessBuilder builder = ProcessTree.command(directory, environment, command);
-        Process process = ProcessTree.start(builder.redirectErrorStream(true));
-        operatorCommands.add(process);
-        BackgroundIo.readLines(process.getInputStream(), output)
-                .handle((_, _) -> process) // A kill may close the output first.
-                .thenCompose(Process::onExit)
-                .thenAccept(ended -> exitCode.accept(ended.exitValue()))
-                .whenComplete((_, _) -> operatorCommands.remove(process));
+        ProcessTree.run(ProcessTree.command(directory, environment, command), operatorCommands, output, exitCode);
     }
 
     boolean isBusy() {
@@ -241,6 +257,7 @@ public final class SandboxMachine {
 
     void powerOff() {
         operatorCommands.forEach(ChildProcess::kill);
+        agent.powerOff();
         services.powerOff();
         killEtcd();
     }
@@ -280,14 +297,10 @@ public final class SandboxMachine {
     }
 
     private Map<String, String> environment() {
-        Map<String, String> environment = new LinkedHashMap<>();
+        Map<String, String> environment = host.credentials();
         environment.put("PATH", host.etcd().path().getParent() + ":/usr/bin:/bin");
-        environment.put("AWS_ENDPOINT_URL", host.apis());
+
         environment.put("AWS_EC2_METADATA_SERVICE_ENDPOINT", metadata);
-        environment.put("AWS_ACCESS_KEY_ID", "sandbox");
-        environment.put("AWS_SECRET_ACCESS_KEY", "sandbox");
-        environment.put("AWS_CONFIG_FILE", "/dev/null");
-        environment.put("AWS_SHARED_CREDENTIALS_FILE", "/dev/null");
         environment.put(
                 "ETCD_AWS_PEERS_FILE_PATH", directory.resolve("etcd-peers").toString());
         environment.put("ETCD_AWS_MANAGEMENT_ADDRESS", instance.address() + ":" + MANAGEMENT_PORT);

@@ -1,21 +1,30 @@
 package io.etcdaws.sandbox.machine;
 
+import io.etcdaws.platform.os.ChildProcess;
 import io.etcdaws.sandbox.aws.EmulatedAws;
+import io.etcdaws.sandbox.aws.EmulatedGroup;
 import io.etcdaws.sandbox.aws.EmulatedInstance;
+import io.etcdaws.sandbox.aws.SystemsManagerApi;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The running machines. Thread-safe. */
-public final class SandboxMachines {
+public final class SandboxMachines implements SystemsManagerApi.Agents {
     private final WorkDirectory work;
     private final EmulatedAws aws;
     private final Map<String, SandboxMachine> machines = new TreeMap<>();
+    private final Set<Process> ofOperator = ConcurrentHashMap.newKeySet();
     private boolean closed;
 
     public SandboxMachines(WorkDirectory work, EmulatedAws aws) {
@@ -42,7 +51,35 @@ public final class SandboxMachines {
 
     /** Whether an operator's command runs on any of them. */
     public synchronized boolean areBusy() {
-        return machines.values().stream().anyMatch(SandboxMachine::isBusy);
+        return !ofOperator.isEmpty() || machines.values().stream().anyMatch(SandboxMachine::isBusy);
+    }
+
+    @Override
+    public synchronized boolean isOnline(String instance) {
+        return machines.containsKey(instance);
+    }
+
+    @Override
+    public synchronized CompletableFuture<SystemsManagerApi.Result> run(String instance, String script) {
+        return Optional.ofNullable(machines.get(instance))
+                .map(it -> it.agent().run(script))
+                .orElseGet(() -> CompletableFuture.failedFuture(new IOException("the instance is off")));
+    }
+
+    /** Runs etcd-aws on the machine of an operator, which is no instance, and knows only AWS. */
+    public void runAsOperator(
+            SandboxMachine.Host host, List<String> arguments, Consumer<String> output, IntConsumer exitCode) {
+        Map<String, String> environment = host.credentials();
+        environment.putAll(Map.of(
+                "AWS_REGION", EmulatedGroup.REGION, "HOME", work.directory().toString(), "LC_ALL", "C.UTF-8"));
+        ProcessTree.run(
+                ProcessTree.command(
+                        work.directory(),
+                        environment,
+                        Stream.concat(host.java().stream(), arguments.stream()).toList()),
+                ofOperator,
+                output,
+                exitCode);
     }
 
     /** Starts and stops machines to match the instances. */
@@ -59,7 +96,9 @@ public final class SandboxMachines {
             }
         }
         machines.values().forEach(SandboxMachine::supervise);
-        work.killOnExit(pids().values().stream().flatMap(List::stream));
+        work.killOnExit(
+                Stream.concat(pids().values().stream(), ofOperator.stream().map(ProcessTree::pids))
+                        .flatMap(List::stream));
     }
 
     private SandboxMachine switchOn(EmulatedInstance instance, SandboxMachine.Host host) {
@@ -73,6 +112,7 @@ public final class SandboxMachines {
 
     public synchronized void close() {
         closed = true;
+        ofOperator.forEach(ChildProcess::kill);
         machines.values().forEach(SandboxMachine::powerOff);
         machines.clear();
     }

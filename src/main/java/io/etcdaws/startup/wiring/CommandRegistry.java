@@ -37,13 +37,16 @@ import io.etcdaws.platform.cli.CommandTree.Topic;
 import io.etcdaws.platform.cli.CommandUsage;
 import io.etcdaws.platform.cli.CompletionCommand;
 import io.etcdaws.platform.cli.ManualCommand;
+import io.etcdaws.remote.SystemsManagerRelay;
 import io.etcdaws.sandbox.SandboxCommand;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** All commands, in the order of the help. */
 public final class CommandRegistry {
-    public static final CommandTree ALL = new CommandTree(new RunCommand(), CommandRegistry::topics);
+    public static final CommandTree ALL =
+            new CommandTree(new RunCommand(), CommandRegistry::topics, Optional.of(new SystemsManagerRelay()));
 
     private CommandRegistry() {}
 

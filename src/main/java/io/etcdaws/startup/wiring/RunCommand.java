@@ -29,6 +29,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -51,9 +52,13 @@ final class RunCommand implements Command {
                         CommonOptions.OUTPUT.describedAs("With --once: json also prints the last decision."),
                         CommonOptions.TIMEOUT.describedAs("How long --once waits, such as 90s or 5m."),
                         CommonOptions.FORCE_EMPTY_CLUSTER,
+                        CommonOptions.GROUP,
+                        CommonOptions.INSTANCE,
                         CommonOptions.VERSION)
                 .withExample("--once", "Decide how etcd starts. Run it before each start of etcd.")
-                .withExample("", "Keep the members in line with the group, and save snapshots.");
+                .withExample("", "Keep the members in line with the group, and save snapshots.")
+                .withExample(
+                        "--group etcd status", "On your own machine: run a command on a member of the group etcd.");
     }
 
     @Override
@@ -149,7 +154,14 @@ final class RunCommand implements Command {
                 .toList();
         Instant observedAt = Threads.REAL.toWallClock(seen.now());
         return new PlanReport(
-                decision, seen, observedAt, unknown, settings.local().peersFile());
+                decision,
+                seen,
+                observedAt,
+                unknown,
+                settings.local().peersFile(),
+                settings.reconcile().mode() == Mode.PLAN
+                        ? settings.local().dataDirectory().data().revision()
+                        : OptionalLong.empty());
     }
 
     private static CommandReport ended(RunResult outcome) {

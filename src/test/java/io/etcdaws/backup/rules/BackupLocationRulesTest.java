@@ -34,7 +34,8 @@ class BackupLocationRulesTest {
                 List.of(Samples.instance(1), Samples.instance(2)),
                 GroupRecord.in(Map.of("etcd-aws:cluster-id", "c1", "etcd-aws:backup", value)),
                 Map.of(),
-                Set.of());
+                Set.of(),
+                false);
         PeerState own = serves
                 ? Samples.serving(
                         Samples.CLUSTER, Samples.A.id(), List.of(Samples.A), Optional.of(Samples.A.id()), true, false)

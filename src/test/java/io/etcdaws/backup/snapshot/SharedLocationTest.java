@@ -239,7 +239,8 @@ class SharedLocationTest {
     }
 
     private ScalingGroup group(String key) {
-        return new ScalingGroup("etcd", 1, List.of(Samples.instance(1)), GroupRecord.in(tags, key), Map.of(), Set.of());
+        return new ScalingGroup(
+                "etcd", 1, List.of(Samples.instance(1)), GroupRecord.in(tags, key), Map.of(), Set.of(), false);
     }
 
     private Observation seen(String key) {

@@ -25,7 +25,7 @@ public final class Diagnoses {
                 new HealthChecks.AwsAccess(Optional.empty(), Optional.of(Map.of())),
                 new HealthChecks.Machine(
                         Optional.of(Duration.ZERO), Map.of(), OptionalDouble.of(1), OptionalDouble.of(0)),
-                new HealthChecks.Metrics(OptionalLong.of(2_000_000_000), false, Map.of(), 0),
+                new HealthChecks.Metrics(OptionalLong.of(2_000_000_000), false, Map.of(), 0, Map.of()),
                 HealthChecks.Stored.unread(BackupStatus.NOT_CONFIGURED, Optional.empty()),
                 PeriodicModeState.running(Optional.empty())));
     }

@@ -120,7 +120,7 @@ class HealthChecksTest {
                         OptionalDouble.of(diskFree),
                         slowWrites < 0 ? OptionalDouble.empty() : OptionalDouble.of(slowWrites)),
                 new HealthChecks.Metrics(
-                        quota > 0 ? OptionalLong.of(quota) : OptionalLong.empty(), quota < 0, connections, 0),
+                        quota > 0 ? OptionalLong.of(quota) : OptionalLong.empty(), quota < 0, connections, 0, Map.of()),
                 new HealthChecks.Stored(
                         BackupStatus.after(
                                 NOW,

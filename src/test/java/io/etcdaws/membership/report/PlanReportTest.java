@@ -21,6 +21,7 @@ import io.etcdaws.platform.config.Defaults;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
 final class PlanReportTest {
@@ -104,6 +105,7 @@ final class PlanReportTest {
                 observation,
                 Samples.T0,
                 List.of("for how long this has lasted"),
-                Defaults.PEERS_FILE.with("path", Path.of("/etc/peers")).build());
+                Defaults.PEERS_FILE.with("path", Path.of("/etc/peers")).build(),
+                OptionalLong.empty());
     }
 }

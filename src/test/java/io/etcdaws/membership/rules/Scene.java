@@ -420,7 +420,8 @@ public final class Scene {
                 instances,
                 GroupRecord.in(marks).with(tag.map(ClusterTag::parse)),
                 Map.of(),
-                Set.of());
+                Set.of(),
+                false);
         Map<HostAddress, PeerState> states = new HashMap<>();
         peers.forEach((address, seen) -> states.put(address, state(address, seen, group)));
         Map<MemberId, InstanceSighting> all = new HashMap<>();

@@ -61,7 +61,7 @@ class AwsGroupSourceTest extends AwsApiFixture {
         groupsAre(group("etcd", 3, PEERS + TAG, listed(3, "Pending"), inService(1), listed(2, "Terminating:Wait")));
         List<Instance> all = List.of(found(1, "InService"), found(2, "Terminating:Wait"), notFound(3, "Pending", "c"));
         GroupRecord record = GroupRecord.in(Map.of("etcd-aws:cluster-id", "cafe", "any", "other"));
-        assertEquals(new ScalingGroup("etcd", 3, all, record, Map.of(), Set.of()), get(scan()));
+        assertEquals(new ScalingGroup("etcd", 3, all, record, Map.of(), Set.of(), false), get(scan()));
     }
 
     @ParameterizedTest

@@ -121,4 +121,23 @@ public final class ControlledAws extends EmulatedAws {
                 .map(notice -> plain(200, notice))
                 .orElseGet(() -> super.readOther(instance, path));
     }
+
+    @Override
+    CompletionStage<HttpResponse> systemsManager(String action, String body) {
+        requests.merge(action, 1L, Long::sum);
+        return switch (apiOutage.apply(action)) {
+            case NONE -> super.systemsManager(action, body);
+            case DENIED ->
+                completedFuture(
+                        SystemsManagerApi.refuse(new AwsErrorException("AccessDeniedException", "Not authorized.")));
+            case THROTTLED ->
+                completedFuture(
+                        SystemsManagerApi.refuse(new AwsErrorException("ThrottlingException", "Rate exceeded")));
+            case SERVER_ERROR, RESOURCE_IN_USE ->
+                completedFuture(SystemsManagerApi.refuse(new AwsErrorException(500, "InternalServerError", "")));
+            // The request has arrived.
+            case GARBAGE, EMPTY -> super.systemsManager(action, body).thenApply(_ -> plain(502, ""));
+            case NO_ANSWER -> new CompletableFuture<>();
+        };
+    }
 }

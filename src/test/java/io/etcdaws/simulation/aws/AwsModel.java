@@ -602,7 +602,8 @@ public final class AwsModel {
                         instances,
                         GroupRecord.in(otherTags).with(tag.or(() -> founders)),
                         weights,
-                        Set.copyOf(suspended))));
+                        Set.copyOf(suspended),
+                        false)));
         while (history.size() > 1 && history.getFirst().at() < world.time.now() - 2 * REMEMBERED) {
             history.removeFirst();
         }

@@ -66,7 +66,7 @@ public final class StatusRun {
                 new HealthChecks.AwsAccess(Optional.empty(), Optional.of(Map.of())),
                 new HealthChecks.Machine(
                         Optional.of(Duration.ofMinutes(1)), Map.of(), OptionalDouble.of(1), OptionalDouble.of(0)),
-                new HealthChecks.Metrics(OptionalLong.of(MaintenancePort.QUOTA), false, connections(), 0),
+                new HealthChecks.Metrics(OptionalLong.of(MaintenancePort.QUOTA), false, connections(), 0, Map.of()),
                 HealthChecks.Stored.unread(BackupStatus.NOT_CONFIGURED, Optional.empty()),
                 periodicMode());
         // Root may read the journal, as periodic mode may.

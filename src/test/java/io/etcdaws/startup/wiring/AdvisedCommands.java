@@ -83,7 +83,7 @@ final class AdvisedCommands {
     private static final List<String> ANY_TEXT = List.of("name", "/it's a $name");
 
     /** They only hold the words of commands that are found elsewhere. */
-    private static final Set<String> WITHOUT_OWN_WORDS = Set.of("PlainShellCommand", "Script");
+    private static final Set<String> WITHOUT_OWN_WORDS = Set.of("PlainShellCommand", "RemoteLine", "Script");
 
     private AdvisedCommands() {}
 

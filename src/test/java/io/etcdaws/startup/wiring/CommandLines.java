@@ -13,8 +13,8 @@ import io.etcdaws.platform.cli.CommandTree;
 import io.etcdaws.platform.cli.ParsedCommandLine;
 import io.etcdaws.platform.cli.Terminal;
 import io.etcdaws.platform.os.ShellWordSplitter;
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
-import java.io.InputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
@@ -26,6 +26,7 @@ import java.util.function.Supplier;
 public final class CommandLines {
     public final Map<String, String> environment = new HashMap<>();
     public boolean interactive;
+    public String input = "";
 
     private final CommandTree commands;
     private final ByteArrayOutputStream results = new ByteArrayOutputStream();
@@ -52,12 +53,12 @@ public final class CommandLines {
         return ShellWordSplitter.split(line).toArray(String[]::new);
     }
 
-    /** Runs it with nothing on standard input, and forgets the output of the last run. */
+    /** Runs it, and forgets the output of the last run. */
     public ExitCode run(String line) {
         results.reset();
         errors.reset();
         Terminal terminal = new Terminal(
-                InputStream.nullInputStream(),
+                new ByteArrayInputStream(input.getBytes(StandardCharsets.UTF_8)),
                 new PrintStream(results, true, StandardCharsets.UTF_8),
                 new PrintStream(errors, true, StandardCharsets.UTF_8),
                 interactive);

@@ -13,8 +13,11 @@ import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.etcd.ClusterId;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.tag.MemberMark;
+import io.etcdaws.model.tag.MemberSettings;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.IntStream;
 
 /**
@@ -88,7 +91,8 @@ public record MarkRules(Observation observation) {
      * Returns the mark that periodic mode must write for a voter that serves, or empty if the present one is good enough. AWS throttles tags, so a
      * later entry alone is only written if {@code isOld}.
      */
-    public Optional<MemberMark> whileServing(boolean isOld) {
+    public Optional<MemberMark> whileServing(
+            boolean isOld, Map<String, String> compared, Set<MemberSettings.Trait> traits) {
         if (!(observation.ownEtcd() instanceof PeerState.Serving own)
                 || !own.healthy()
                 || own.learner()
@@ -96,12 +100,15 @@ public record MarkRules(Observation observation) {
             return Optional.empty();
         }
         MemberMark now = new MemberMark(
-                observation.self().id(),
-                own.cluster(),
-                Optional.of(own.self()),
-                own.position().index(),
-                true);
-        boolean isGood = own().filter(it -> it.isOf(own.self(), own.cluster()) && it.periodic())
+                        observation.self().id(),
+                        own.cluster(),
+                        Optional.of(own.self()),
+                        own.position().index(),
+                        true)
+                .with(MemberSettings.of(compared, observation.files().nextStart(), traits, own.cluster()));
+        boolean isGood = own().filter(it -> it.isOf(own.self(), own.cluster())
+                        && it.periodic()
+                        && it.settings().equals(now.settings()))
                 .filter(it -> it.entry() == now.entry() || (it.entry() < now.entry() && !isOld))
                 .isPresent();
         return Optional.of(now).filter(_ -> !isGood);

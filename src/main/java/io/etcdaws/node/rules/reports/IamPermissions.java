@@ -65,6 +65,36 @@ public record IamPermissions(String partition, String region, String account, St
         return List.of(allow("SeeTheGroup", ALL, "autoscaling:DescribeAutoScalingGroups", "ec2:DescribeInstances"));
     }
 
+    /** Returns what an operator needs for {@code --group}. Only AWS can set the tag with the name of the group. */
+    public List<IamStatement> operator() {
+        return List.of(
+                allow(
+                        "SeeTheGroup",
+                        ALL,
+                        "autoscaling:DescribeAutoScalingGroups",
+                        "ec2:DescribeInstances",
+                        "ssm:DescribeInstanceInformation"),
+                allow("RunCommandsOnTheGroup", arn("ec2", "instance/*"), "ssm:SendCommand")
+                        .onlyIf("StringEquals", "ssm:resourceTag/aws:autoscaling:groupName", group),
+                allow(
+                        "RunShellScripts",
+                        "arn:" + partition + ":ssm:" + region + "::document/AWS-RunShellScript",
+                        "ssm:SendCommand"),
+                allow("ReadTheOutput", ALL, "ssm:GetCommandInvocation"));
+    }
+
+    /** AWS's managed policy for the agent would also allow reading all parameters of the account. */
+    public List<IamStatement> agent() {
+        return List.of(allow(
+                "ConnectTheAgent",
+                ALL,
+                "ssm:UpdateInstanceInformation",
+                "ssmmessages:CreateControlChannel",
+                "ssmmessages:CreateDataChannel",
+                "ssmmessages:OpenControlChannel",
+                "ssmmessages:OpenDataChannel"));
+    }
+
     public List<IamStatement> install() {
         return List.of(
                 allow("TellTheStack", arn("cloudformation", "stack/" + group + "/*"), "cloudformation:SignalResource"));

@@ -118,7 +118,7 @@ public record MemberMetrics(Map<String, Double> values, Optional<Instant> at) {
         return values.getOrDefault("etcd_debugging_mvcc_current_revision", 0.0).longValue();
     }
 
-    Optional<Instant> startedAt() {
+    public Optional<Instant> startedAt() {
         return Optional.ofNullable(values.get(STARTED)).map(seconds -> Instant.ofEpochMilli((long) (seconds * 1000)));
     }
 

@@ -50,7 +50,8 @@ final class SurveyedGroup implements TakeOverCluster {
                         List.of(Samples.instance(1), Samples.instance(2)),
                         GroupRecord.in(tags).with(tag),
                         Map.of(),
-                        Set.of()),
+                        Set.of(),
+                        false),
                 Map.of(Samples.address(1), new PeerState.NotServing(), Samples.address(2), other));
     }
 

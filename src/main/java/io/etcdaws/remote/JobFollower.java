@@ -1,0 +1,68 @@
+package io.etcdaws.remote;
+
+import io.etcdaws.platform.cli.CommandSession;
+import io.etcdaws.platform.cli.InterruptionAdvice;
+import io.etcdaws.platform.cli.OutputFormat;
+import io.etcdaws.platform.cli.Terminal;
+import io.etcdaws.remote.rules.JobState;
+import java.io.PrintStream;
+import org.apache.pekko.util.ByteString;
+
+/** Shows the output of a job as it comes, and passes on the operator's answer. A result in JSON is held back, so that it is printed whole or not at all. */
+record JobFollower(CommandSession session, RemoteJob job) {
+    /** The last report of a job, and what was held back. */
+    record Ending(RemoteJob.Report last, String heldBack) {}
+
+    Ending follow(RemoteJob.Report first) {
+        Terminal terminal = session.terminal();
+        boolean holdsBack = session.invocation().output() != OutputFormat.TEXT;
+        ByteString held = ByteString.emptyByteString();
+        for (RemoteJob.Report report = first; ; report = job.next()) {
+            // A question must be the last thing on the screen.
+            boolean errorsFirst = report.state() == JobState.ASKS;
+            print(terminal.errors(), errorsFirst ? report.errors() : ByteString.emptyByteString());
+            if (holdsBack) {
+                held = held.concat(report.output());
+            } else {
+                print(terminal.results(), report.output());
+            }
+            print(terminal.errors(), errorsFirst ? ByteString.emptyByteString() : report.errors());
+            if (report.hasMore()) {
+                continue;
+            }
+            switch (report.state()) {
+                case RUNNING -> {}
+                case ASKS -> passAnswer();
+                case ENDED, UNSTARTED, LOST -> {
+                    return new Ending(report, held.utf8String());
+                }
+            }
+        }
+    }
+
+    private static void print(PrintStream stream, ByteString bytes) {
+        stream.writeBytes(bytes.toArray());
+        stream.flush();
+    }
+
+    private void passAnswer() {
+        InterruptionAdvice declining = new InterruptionAdvice(session, this::decline);
+        try {
+            // Only the meaning is sent, because people type passwords into wrong windows.
+            job.answer(session.answer()
+                    .map(it -> CommandSession.isYes(it) ? "yes\n" : "no\n")
+                    .orElse(""));
+        } finally {
+            declining.withdraw();
+        }
+    }
+
+    private String decline() {
+        try {
+            job.decline();
+            return "\nnot confirmed; nothing was changed";
+        } catch (RuntimeException _) {
+            return "\nnot confirmed. The command on " + job.instance() + " gives up within ten minutes";
+        }
+    }
+}
