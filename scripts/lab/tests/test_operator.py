@@ -49,8 +49,8 @@ class OperatorTest(unittest.TestCase):
             laptop.run("status", "--wait", "2m")
             self.assertNotRegex(laptop.run("status", code=None), "disagree|has not restarted")
 
-            said = laptop.run("setup", "--again", "--etcd-set", "ETCD_SNAPSHOT_COUNT=many", "--restart-etcd", "20s", code=1)
-            self.assertRegex(said, r"Done: none\. Not touched: i-\w+, i-\w+")
+            said = laptop.run("setup", "--again", "--etcd-set", "ETCD_CIPHER_SUITES=many", "--restart-etcd", "20s", code=1)
+            self.assertRegex(said, r"(?s)putting the old version and settings of etcd back.*Done: none\. Not touched: i-\w+, i-\w+")
             self.assertEqual([False] * 3, ["many" in node.run("cat", "/etc/etcd-aws/etcd.env") for node in cluster.nodes])
             cluster.await_healthy()
 
@@ -60,7 +60,7 @@ class OperatorTest(unittest.TestCase):
             self.assertEqual("kept", value())
 
             cluster.lose(first, second)
-            cluster.add_nodes(2)
+            cluster.install(*cluster.add_nodes(2))
             asking = laptop.start("snapshot", "restore", "latest")
             assert asking.stdout
             shown = ""
@@ -70,7 +70,6 @@ class OperatorTest(unittest.TestCase):
             asking.send_signal(signal.SIGKILL)
             asking.communicate()
             self.assertIn(f"running on {third.instance}, which has the newest data", shown)
-            cluster.install(*cluster.nodes[1:])
             self.assertRegex(laptop.run("snapshot", "restore", "latest", typed="y\n"), "(?s)not sent again.*serves the restored data")
             cluster.await_healthy()
             self.assertEqual("kept", value())

@@ -1,4 +1,5 @@
 package io.etcdaws.remote;
+import io.etcdaws.platform.ExitCode;
 
 import io.etcdaws.platform.cli.CommandSession;
 import io.etcdaws.platform.cli.InterruptionAdvice;
@@ -18,8 +19,8 @@ record JobFollower(CommandSession session, RemoteJob job) {
         boolean holdsBack = session.invocation().output() != OutputFormat.TEXT;
         ByteString held = ByteString.emptyByteString();
         for (RemoteJob.Report report = first; ; report = job.next()) {
-            // A question must be the last thing on the screen.
-            boolean errorsFirst = report.state() == JobState.ASKS;
+            // The order of the two streams is lost. Progress comes before a result or a question, and a failure after them.
+boolean errorsFirst = report.exitCode() == ExitCode.DONE.code() || report.exitCode() == ExitCode.UNHEALTHY.code();
             print(terminal.errors(), errorsFirst ? report.errors() : ByteString.emptyByteString());
             if (holdsBack) {
                 held = held.concat(report.output());
