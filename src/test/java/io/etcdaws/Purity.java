@@ -36,6 +36,7 @@ final class Purity extends ArchCondition<JavaClass> {
             java.util.Collections[.]unmodifiable.*
             java.util.Locale[.]ROOT
             java.util.HexFormat[.].*
+            java.util.Base64([$]Encoder|[$]Decoder)?[.](getUrl..coder|encodeToString|decode)[(].*
             java.util.(function|regex)[.].*
             java.util.stream.(Collectors|(Int|Long|Double)?Stream)[.].*
             """);

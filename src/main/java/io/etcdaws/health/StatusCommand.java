@@ -56,8 +56,9 @@ public final class StatusCommand implements ReadOnlyCommand {
                         "status --wait 20m",
                         "Exit with 0 as soon as the group has settled, or after 20 minutes with the cause.")
                 .withExample(
-                        "status --group etcd",
-                        "The same from another machine, in the region of AWS_REGION or the AWS profile.");
+                        "--group etcd status",
+                        "On your own machine: run it on a member, in the region of AWS_REGION or the AWS profile.")
+                .withExample("status --group etcd", "The same without Systems Manager.");
     }
 
     @Override

@@ -135,7 +135,7 @@ final class RemoteGroup {
         } catch (JsonParseException _) {
             return Optional.empty();
         } catch (AwsCallException e) {
-            if (SystemsManager.isDenied(e) || e.kind() == AwsCallException.Kind.NO_CREDENTIALS) {
+            if (SystemsManager.denial(e).isPresent() || e.kind() == AwsCallException.Kind.NO_CREDENTIALS) {
                 throw e;
             }
             return Optional.empty();

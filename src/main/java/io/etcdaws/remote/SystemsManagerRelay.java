@@ -97,14 +97,13 @@ public final class SystemsManagerRelay implements GroupRelay {
     }
 
     private static Problem explain(AwsCallException failure, ParsedCommandLine.Target target, RequestNote note) {
-        Problem problem = SystemsManager.isDenied(failure)
-                ? new Problem(
-                        failure.getMessage()
-                                .replaceFirst("[.] (Check the credentials, and allow|Allow) the action .*", ""),
+        Problem problem = SystemsManager.denial(failure)
+                .map(why -> new Problem(
+                        why,
                         Fix.of(
                                 "allow yourself what this command prints",
-                                EtcdAwsCommand.iamPolicyForOperator(target.group())))
-                : Problem.of(failure.getMessage());
+                                EtcdAwsCommand.iamPolicyForOperator(target.group()))))
+                .orElseGet(() -> Problem.of(failure.getMessage()));
         return note.exists() ? problem.and(RemoteRequest.GOES_ON) : problem;
     }
 

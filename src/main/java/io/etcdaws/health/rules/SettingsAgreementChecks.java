@@ -124,12 +124,10 @@ record SettingsAgreementChecks(HealthCheckInput input, FindingCollector found) {
 
     private void report(Optional<String> variable, Map<Optional<Integer>, List<InstanceId>> byValue, boolean isOfEtcd) {
         List<String> parts = new ArrayList<>();
-        byValue.forEach((hash, instances) -> {
-            String value = hash.isEmpty()
-                    ? "the default"
-                    : parts.stream().anyMatch(it -> it.contains("one value")) ? "another" : "one value";
-            parts.add(value + " on " + list(instances));
-        });
+        byValue.forEach((hash, instances) ->
+                hash.ifPresent(_ -> parts.add((parts.isEmpty() ? "one value" : "another") + " on " + list(instances))));
+        Optional.ofNullable(byValue.get(Optional.<Integer>empty()))
+                .ifPresent(it -> parts.add("the default on " + list(it)));
         found.add(
                 Finding.Kind.SETTINGS_DIFFER,
                 "the nodes disagree about " + variable.orElse("a setting of " + (isOfEtcd ? "etcd" : "etcd-aws"))

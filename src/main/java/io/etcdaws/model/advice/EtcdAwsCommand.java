@@ -129,7 +129,7 @@ public final class EtcdAwsCommand {
     public static ShellCommand withConfiguration(ShellCommand command, String file) {
         List<String> words = command.words();
         boolean readsIt = words.get(0).equals(PROGRAM)
-                && !List.of("setup", "certificates", "iam-policy").contains(words.get(1));
+                && !List.of("setup", "certificates", "iam-policy", "--group").contains(words.get(1));
         return readsIt ? new PlainShellCommand(words).and("--config", file) : command;
     }
 

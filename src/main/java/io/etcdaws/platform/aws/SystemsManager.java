@@ -13,6 +13,8 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletionException;
 import java.util.stream.Gatherers;
+import software.amazon.awssdk.awscore.exception.AwsErrorDetails;
+import software.amazon.awssdk.awscore.exception.AwsServiceException;
 import software.amazon.awssdk.services.ssm.SsmAsyncClient;
 import software.amazon.awssdk.services.ssm.model.CommandInvocationStatus;
 import software.amazon.awssdk.services.ssm.model.DescribeInstanceInformationResponse;
@@ -134,9 +136,16 @@ public final class SystemsManager {
                 null);
     }
 
-    /** Systems Manager answers a denial with the status 400. */
-    public static boolean isDenied(AwsCallException failure) {
-        return failure.kind() == AwsCallException.Kind.DENIED
+    /** Returns what was denied, without the advice for a node's role. Systems Manager answers a denial with the status 400. */
+    public static Optional<String> denial(AwsCallException failure) {
+        boolean isDenied = failure.kind() == AwsCallException.Kind.DENIED
                 || failure.code().equals(Optional.of("AccessDeniedException"));
+        String action = failure.getMessage().split(" ", 2)[0];
+        return isDenied && failure.getCause() instanceof AwsServiceException answer
+                ? Optional.of(action + " was denied: "
+                        + Optional.ofNullable(answer.awsErrorDetails())
+                                .map(AwsErrorDetails::errorMessage)
+                                .orElse("HTTP " + answer.statusCode()))
+                : Optional.empty();
     }
 }

@@ -87,7 +87,9 @@ record SettingsLoader(SettingsReader reader, NetworkSettings network, Map<String
         Map<String, String> values = new TreeMap<>();
         for (String name : ComparedSettings.OWN) {
             (ComparedSettings.isVariable(name)
-                            ? Optional.ofNullable(environment.get(name)).filter(it -> !it.isBlank())
+                            ? Optional.ofNullable(environment.get(name))
+                                    .map(UserTextCleaner::unquote)
+                                    .filter(it -> !it.isBlank())
                             : reader.unlessDefault(name))
                     .ifPresent(it -> values.put(name, it));
         }

@@ -64,7 +64,7 @@ public record SettingsReader(Config given, Config merged, Set<String> warnings) 
 
     private static String spelled(String value) {
         return Durations.parse(value)
-                .map(Duration::toString)
+                .map(it -> it.toMillis() + " ms")
                 .or(() -> SnapshotLocations.parseSetting(value)
                         .map(it -> it.toString().replaceFirst("/+$", "")))
                 .orElseGet(() -> value.matches("(?i)true|yes|on|1")

@@ -42,11 +42,11 @@ public enum Placement {
 
     /** Returns whether a line without {@code --group} only works on a node. */
     public static boolean needsNode(RemoteLine line) {
-        boolean worksAnywhere = line.has("--from")
-                || line.has("--group")
-                || line.has("--config")
-                || (line.name().equals("setup") && !line.has("--again"))
-                || (line.name().equals("snapshot export") && !line.arguments().contains("latest"));
+        boolean worksAnywhere = switch (line.name()) {
+            case "setup" -> !line.has("--again");
+            case "snapshot export" -> !line.arguments().contains("latest") || line.has("--config");
+            default -> line.has("--from") || line.has("--group") || line.has("--config");
+        };
         return !worksAnywhere && of(line).filter(it -> it != HERE).isPresent();
     }
 }

@@ -27,26 +27,26 @@ public record RemoteLineRules(RemoteLine line, String group, Optional<InstanceId
     }
 
     private Optional<Problem> secret() {
-        if (line.name().equals("certificates authority")) {
-            return Optional.of(new Problem(
-                    KEPT + "no private key is printed through it",
-                    Fix.of("this command needs no member, so run it on this machine", line)));
-        }
-        if (line.name().equals("certificates client")) {
-            return Optional.of(new Problem(
-                    KEPT + "no private key is printed through it",
-                    Fix.of(
-                                    "run it on this machine, with the cluster's secret in place of SECRET",
-                                    line.without("--authority").and("--authority", "secretsmanager:SECRET"))
-                            .then(logIn().after("or "))));
-        }
-        if (line.has("--values")) {
-            return Optional.of(new Problem(
-                    KEPT + "no value of etcd is printed through it",
-                    Fix.of("leave out --values").then(logIn().after("or "))));
-        }
-        return Optional.of(new Problem(KEPT + "no password and no signed URL is sent through it", logIn()))
-                .filter(_ -> hasPassword());
+        String noKey = KEPT + "no private key is printed through it";
+        return switch (line.name()) {
+            case "certificates authority" ->
+                Optional.of(
+                        new Problem(noKey, Fix.of("this command needs no member, so run it on this machine", line)));
+            case "certificates client" ->
+                Optional.of(new Problem(
+                        noKey,
+                        Fix.of(
+                                        "run it on this machine, with the cluster's secret in place of SECRET",
+                                        line.without("--authority").and("--authority", "secretsmanager:SECRET"))
+                                .then(logIn().after("or "))));
+            default ->
+                line.has("--values")
+                        ? Optional.of(new Problem(
+                                KEPT + "no value of etcd is printed through it",
+                                Fix.of("leave out --values").then(logIn().after("or "))))
+                        : Optional.of(new Problem(KEPT + "no password and no signed URL is sent through it", logIn()))
+                                .filter(_ -> hasPassword());
+        };
     }
 
     private boolean hasPassword() {

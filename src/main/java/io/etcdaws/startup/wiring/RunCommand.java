@@ -56,9 +56,7 @@ final class RunCommand implements Command {
                         CommonOptions.INSTANCE,
                         CommonOptions.VERSION)
                 .withExample("--once", "Decide how etcd starts. Run it before each start of etcd.")
-                .withExample("", "Keep the members in line with the group, and save snapshots.")
-                .withExample(
-                        "--group etcd status", "On your own machine: run a command on a member of the group etcd.");
+                .withExample("", "Keep the members in line with the group, and save snapshots.");
     }
 
     @Override
