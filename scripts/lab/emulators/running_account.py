@@ -154,11 +154,11 @@ class RunningAccount(StackServer):
         self.fleet.end(instance["InstanceId"])
         instance["LifecycleState"] = "Terminated"
 
-    def running(self, instance: str) -> Answer:
+    def running(self, instance: str, error: str = "InvalidInstanceID.NotFound") -> Answer:
         for each in self.instances:
             if each["InstanceId"] == instance and each["LifecycleState"] != "Terminated":
                 return each
-        raise Refusal("InvalidInstanceID.NotFound", f"The instance ID '{instance}' does not exist")
+        raise Refusal(error, f"The instance ID '{instance}' does not exist")
 
     def complete_lifecycle_action(self, form: Form) -> Answer:
         self.end(self.running(form["InstanceId"], "ValidationError"))
