@@ -1,11 +1,10 @@
 package io.etcdaws.remote;
-import io.etcdaws.platform.ExitCode;
 
+import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.cli.CommandSession;
 import io.etcdaws.platform.cli.InterruptionAdvice;
 import io.etcdaws.platform.cli.OutputFormat;
 import io.etcdaws.platform.cli.Terminal;
-import io.etcdaws.remote.rules.JobState;
 import java.io.PrintStream;
 import org.apache.pekko.util.ByteString;
 
@@ -19,8 +18,10 @@ record JobFollower(CommandSession session, RemoteJob job) {
         boolean holdsBack = session.invocation().output() != OutputFormat.TEXT;
         ByteString held = ByteString.emptyByteString();
         for (RemoteJob.Report report = first; ; report = job.next()) {
-            // The order of the two streams is lost. Progress comes before a result or a question, and a failure after them.
-boolean errorsFirst = report.exitCode() == ExitCode.DONE.code() || report.exitCode() == ExitCode.UNHEALTHY.code();
+            // The order of the two streams is lost. Progress comes before a result or a question, and a failure after
+            // them.
+            boolean errorsFirst =
+                    report.exitCode() == ExitCode.DONE.code() || report.exitCode() == ExitCode.UNHEALTHY.code();
             print(terminal.errors(), errorsFirst ? report.errors() : ByteString.emptyByteString());
             if (holdsBack) {
                 held = held.concat(report.output());
