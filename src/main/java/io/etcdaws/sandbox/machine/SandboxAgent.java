@@ -40,8 +40,8 @@ public final class SandboxAgent {
     public CompletableFuture<SystemsManagerApi.Result> run(String script) {
         Process process = ProcessTree.start(ProcessTree.command(directory, environment, List.of("sh", "-c", script)));
         scripts.add(process);
-        StringBuffer output = new StringBuffer();
-        StringBuffer errors = new StringBuffer();
+        StringBuilder output = new StringBuilder();
+        StringBuilder errors = new StringBuilder();
         return BackgroundIo.readLines(
                         process.getInputStream(), line -> output.append(line).append('\n'))
                 .thenCombine(
