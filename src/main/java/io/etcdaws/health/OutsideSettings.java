@@ -6,6 +6,8 @@ import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.tag.BackupLocationsTag;
 import io.etcdaws.model.tag.ComparedSettings;
 import io.etcdaws.model.tag.MemberSettings;
+import io.etcdaws.platform.CommandFailedException;
+import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.aws.AwsCallException;
 import io.etcdaws.platform.aws.OffInstanceMetadata;
 import io.etcdaws.platform.aws.OutsideGroupReader;
@@ -26,12 +28,17 @@ import java.util.stream.Stream;
 final class OutsideSettings {
     private OutsideSettings() {}
 
-    static void load(String name, CommandSession session) {
+    static void load(String name, CommandSession session) throws CommandFailedException {
         Settings own = session.settingsFor(Optional.of(name));
         ScalingGroup group;
         try {
             group = OutsideGroupReader.read(session.system(), own.aws(), session.environment());
-        } catch (AwsCallException _) {
+        } catch (AwsCallException e) {
+            if (OffInstanceMetadata.of(own.aws()).isEmpty()
+                    && OffInstanceMetadata.isOffInstance(session.environment())) {
+                throw new CommandFailedException(ExitCode.METADATA, e);
+            }
+
             return; // The first look reports it, with its exit code.
         }
         Map<String, String> values = new HashMap<>();
