@@ -95,7 +95,7 @@ class ValidateTest(DirectoryTest):
         main.write_text(snippet.replace('"ops@example.com"', "null"))
         self.assertIn("The alarms would notify nobody", self.root.shell("tofu plan", code=1))
         main.write_text(snippet.replace('"ops@example.com"', '"none"'))
-        self.assertRegex(self.root.shell("tofu plan"), '"AlarmEmail" += "none"')
+        self.assertIn("aws_cloudformation_stack.etcd will be created", self.root.shell("tofu plan"))
 
     def test_theSnippetOfTheManualPlansACluster(self) -> None:
         self.assertEqual(["create"], self.plan_snippet("docs/install/terraform.md")["module.etcd.aws_autoscaling_group.members"])

@@ -2,14 +2,15 @@ package io.etcdaws.remote;
 
 import io.etcdaws.platform.ExitCode;
 import io.etcdaws.platform.cli.CommandSession;
-import io.etcdaws.platform.cli.InterruptionAdvice;
 import io.etcdaws.platform.cli.OutputFormat;
 import io.etcdaws.platform.cli.Terminal;
 import java.io.PrintStream;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.pekko.util.ByteString;
 
 /** Shows the output of a job as it comes, and passes on the operator's answer. A result in JSON is held back, so that it is printed whole or not at all. */
-record JobFollower(CommandSession session, RemoteJob job) {
+record JobFollower(CommandSession session, RemoteJob job, AtomicBoolean isAsking) {
     /** The last report of a job, and what was held back. */
     record Ending(RemoteJob.Report last, String heldBack) {}
 
@@ -48,23 +49,19 @@ record JobFollower(CommandSession session, RemoteJob job) {
     }
 
     private void passAnswer() {
-        InterruptionAdvice declining = new InterruptionAdvice(session, this::decline);
+        isAsking.set(true);
         try {
             // Only the meaning is sent, because people type passwords into wrong windows.
             job.answer(session.answer()
                     .map(it -> CommandSession.isYes(it) ? "yes\n" : "no\n")
                     .orElse(""));
         } finally {
-            declining.withdraw();
+            isAsking.set(false);
         }
     }
 
-    private String decline() {
-        try {
-            job.decline();
-            return "\nnot confirmed; nothing was changed";
-        } catch (RuntimeException _) {
-            return "\nnot confirmed. The command on " + job.instance() + " gives up within ten minutes";
-        }
+    /** Returns the job while the operator's answer is awaited. */
+    Optional<RemoteJob> asking() {
+        return Optional.of(job).filter(_ -> isAsking.get());
     }
 }

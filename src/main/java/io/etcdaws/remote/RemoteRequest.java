@@ -21,7 +21,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /** One line of an operator, from the choice of the member to the exit code. */
 final class RemoteRequest {
@@ -34,6 +36,7 @@ final class RemoteRequest {
     private final RemoteLine line;
     private final RequestNote note;
     private final List<RequestNote.Visited> visited = new ArrayList<>();
+    private volatile Optional<JobFollower> follower = Optional.empty();
 
     RemoteRequest(CommandSession session, RemoteGroup group, RemoteLine line, RequestNote note) {
         this.session = session;
@@ -46,15 +49,36 @@ final class RemoteRequest {
         MemberChoice choice = group.look();
         boolean visitsAll = placement == Placement.EACH && named.isEmpty();
         Optional<RequestNote.Content> earlier = note.read();
-        Optional<Result> found = earlier.isPresent() ? resume(earlier.get(), choice) : Optional.empty();
+        Optional<Result> found = earlier.isPresent() ? resume(earlier.get(), placement, choice) : Optional.empty();
         if (found.isEmpty()) {
             requireAgents(choice, placement, named);
         }
         CommandReport report = visitsAll
                 ? new MemberVisit(session, group, this, visited, choice).run(found)
                 : (found.isPresent() ? found.get() : send(choose(placement, named, choice))).print(session);
+        if (session.terminal().results().checkError()) {
+            throw new CommandFailedException(
+                    ExitCode.PEERS_FILE,
+                    "cannot write the output. The command has run"
+                            + (note.exists() ? ". Run the same line again to see its result" : ""));
+        }
         note.delete();
         return report;
+    }
+
+    /** Handles a signal that ends this process. Returns what the operator must know. */
+    String interrupt() {
+        RemoteJob job = follower.flatMap(JobFollower::asking).orElse(null);
+        if (job == null) {
+            return note.exists() ? "etcd-aws: interrupted. " + GOES_ON : "";
+        }
+        try {
+            note.delete();
+            job.decline();
+            return "\nnot confirmed; nothing was changed";
+        } catch (IOException | RuntimeException _) {
+            return "\nnot confirmed. The command on " + job.instance() + " gives up within ten minutes";
+        }
     }
 
     private static void requireAgents(MemberChoice choice, Placement placement, Optional<InstanceId> named)
@@ -106,7 +130,7 @@ final class RemoteRequest {
     }
 
     /** Follows the job of an interrupted run. Empty if that job has never started. */
-    private Optional<Result> resume(RequestNote.Content earlier, MemberChoice choice)
+    private Optional<Result> resume(RequestNote.Content earlier, Placement placement, MemberChoice choice)
             throws CommandFailedException, IOException {
         InstanceId instance = new InstanceId(earlier.instance());
         String sent = "this line was sent to " + instance + " at " + Instant.ofEpochSecond(earlier.sentAt());
@@ -123,17 +147,19 @@ final class RemoteRequest {
         boolean wasLast = note.wasLastRequest();
         if (first.state() == JobState.UNSTARTED) {
             Duration age = Duration.between(Instant.ofEpochSecond(earlier.sentAt()), Threads.wallClock());
-            visited.addAll(JobState.ENDED.answersRepeatedLine(age, wasLast) ? earlier.visited() : List.of());
+            visited.addAll(JobState.ENDED.answersRepeatedLine(placement, age, wasLast) ? earlier.visited() : List.of());
             return Optional.empty();
         }
         say(sent + ", so it is not sent again. This is the output of that run");
         Result result = finish(job, first);
-        if (!first.state().answersRepeatedLine(first.sinceEnd(), wasLast)) {
-            throw over(
-                    ExitCode.REFUSED,
-                    "that run has ended with the exit code " + result.exitCode() + ", "
-                            + ObservationText.duration(first.sinceEnd())
-                            + " ago, and the group may have changed since. Nothing was sent now");
+        if (!first.state().answersRepeatedLine(placement, first.sinceEnd(), wasLast)) {
+            Problem outdated = over(
+                            ExitCode.REFUSED,
+                            "that run has ended with the exit code " + result.exitCode() + ", "
+                                    + ObservationText.duration(first.sinceEnd())
+                                    + " ago, and the group may have changed since. Nothing was sent now")
+                    .problem();
+            throw new CommandFailedException(ExitCode.REFUSED, outdated, Map.of("earlier", result.visited()));
         }
         visited.addAll(wasLast ? earlier.visited() : List.of());
         return Optional.of(result);
@@ -171,7 +197,8 @@ final class RemoteRequest {
     }
 
     private Result finish(RemoteJob job, RemoteJob.Report first) throws CommandFailedException, IOException {
-        JobFollower.Ending ending = new JobFollower(session, job).follow(first);
+        follower = Optional.of(new JobFollower(session, job, new AtomicBoolean()));
+        JobFollower.Ending ending = follower.orElseThrow().follow(first);
         if (ending.last().state() != JobState.ENDED) {
             throw over(
                     ExitCode.FAILED,

@@ -73,7 +73,7 @@ public final class SystemsManagerRelay implements GroupRelay {
                         session.environment(),
                         it -> session.terminal().errors().println("etcd-aws: " + it));
             }
-            return run(new RemoteRequest(session, group, line, note), placement, target, session, note);
+            return run(new RemoteRequest(session, group, line, note), placement, target, session);
         } catch (AwsCallException e) {
             throw new CommandFailedException(
                     e.kind().isAboutGroup() ? ExitCode.GROUP : ExitCode.AWS, explain(e, target, note));
@@ -81,14 +81,9 @@ public final class SystemsManagerRelay implements GroupRelay {
     }
 
     private static CommandReport run(
-            RemoteRequest request,
-            Placement placement,
-            ParsedCommandLine.Target target,
-            CommandSession session,
-            RequestNote note)
+            RemoteRequest request, Placement placement, ParsedCommandLine.Target target, CommandSession session)
             throws CommandFailedException, IOException {
-        InterruptionAdvice advice = new InterruptionAdvice(
-                session, () -> note.exists() ? "etcd-aws: interrupted. " + RemoteRequest.GOES_ON : "");
+        InterruptionAdvice advice = new InterruptionAdvice(session, request::interrupt);
         try {
             return request.run(placement, target.instance());
         } finally {

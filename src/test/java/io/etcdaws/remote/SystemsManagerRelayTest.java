@@ -3,15 +3,23 @@ package io.etcdaws.remote;
 import static io.etcdaws.remote.RemoteFixture.FIRST;
 import static io.etcdaws.remote.RemoteFixture.SECOND;
 import static io.etcdaws.remote.RemoteFixture.THIRD;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.model.advice.ShellCommand;
+import io.etcdaws.platform.ExitCode;
+import io.etcdaws.platform.cli.CommandRunner;
+import io.etcdaws.platform.cli.Terminal;
 import io.etcdaws.platform.config.UserTime;
 import io.etcdaws.sandbox.aws.EmulatedOutage;
+import io.etcdaws.startup.wiring.CommandRegistry;
+import java.io.FileOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -179,12 +187,36 @@ class SystemsManagerRelayTest {
 
     @Test
     void anOutdatedResultIsNoSuccess() throws IOException {
-        interrupt("pause");
+        interrupt(RESTORE);
         assertEquals(0, operator.run("resume"));
 
-        assertFails("pause", 7, "Nothing was sent now");
+        assertFails(RESTORE, 7, "Nothing was sent now");
 
         assertEquals(2, operator.calls().size());
+    }
+
+    @Test
+    void anUndoThatHasEndedSaysNothingAboutTheKeysNow() throws IOException {
+        String undo = "undo /a --revision 5 --yes --instance " + FIRST;
+        operator.script("undo", "echo '{\"written\": 1}'");
+        interrupt(undo);
+
+        assertFails(undo, 7, "has ended with the exit code 0");
+
+        assertTrue(operator.lines.results().contains("\"written\": 1"), operator.lines.results());
+        assertEquals(1, operator.calls().size());
+    }
+
+    @Test
+    void outputThatCannotBeWrittenIsNoSuccess() throws IOException {
+        try (PrintStream full = new PrintStream(new FileOutputStream("/dev/full"), true, UTF_8)) {
+            Terminal terminal = new Terminal(InputStream.nullInputStream(), full, full, false);
+
+            assertEquals(
+                    ExitCode.PEERS_FILE,
+                    new CommandRunner(CommandRegistry.ALL, operator.lines.environment, terminal)
+                            .run("--group", "etcd", "status"));
+        }
     }
 
     @Test

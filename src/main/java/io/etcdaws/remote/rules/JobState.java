@@ -17,10 +17,11 @@ public enum JobState {
     private static final Duration TO_REPEAT = Duration.ofMinutes(10);
 
     /**
-     * Returns whether the result of an interrupted line can stand for the line that was typed now. The group may have changed since an older one, and the
-     * operator may mean a new request.
+     * Returns whether the result of an interrupted line can stand for the line that was typed now. After its end, the group may have changed, and the operator may
+     * mean a new request. Only a restore and a visit of all members count as repeated for a while, because nobody wants them twice.
      */
-    public boolean answersRepeatedLine(Duration sinceEnd, boolean wasLastRequest) {
-        return this != ENDED || (wasLastRequest && sinceEnd.compareTo(TO_REPEAT) < 0);
+    public boolean answersRepeatedLine(Placement placement, Duration sinceEnd, boolean wasLastRequest) {
+        boolean isWantedOnce = placement == Placement.NEWEST_DATA || placement == Placement.EACH;
+        return this != ENDED || (isWantedOnce && wasLastRequest && sinceEnd.compareTo(TO_REPEAT) < 0);
     }
 }

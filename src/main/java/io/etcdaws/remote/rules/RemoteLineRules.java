@@ -64,7 +64,7 @@ public record RemoteLineRules(RemoteLine line, String group, Optional<InstanceId
 
     private Fix logIn() {
         return Fix.of(
-                "log in to the member, and run the command there as root",
+                "log in to the member, and run the command there after sudo -i",
                 ExternalCommand.logIn(instance.map(InstanceId::value).orElse("INSTANCE")));
     }
 
@@ -83,17 +83,24 @@ public record RemoteLineRules(RemoteLine line, String group, Optional<InstanceId
     /** A member may have another file of the same name. */
     private Optional<Problem> file() {
         if (files().anyMatch(it -> it.matches("(?s)-|(file:)?(.*/)?(dev|proc)/.*"))) {
-            return Optional.of(new Problem(
-                    KEPT + "no snapshot and no other file is passed through it",
-                    Fix.of("copy the file to S3, and name it by its s3:// URL")));
+            return Optional.of(new Problem(KEPT + "no snapshot and no other file is passed through it", forFiles()));
         }
         return files().filter(it -> instance.isEmpty() || !it.matches("(?s)(file:)?/.*"))
                 .findFirst()
-                .map(
-                        it -> new Problem(
-                                "the command runs on a member, which cannot use the file " + it + " of this machine",
-                                Fix.of(
-                                        "use an s3:// URL. For a file on a member, give its absolute path, and add --instance ID")));
+                .map(it -> new Problem(
+                        "the command runs on a member, which cannot use the file " + it + " of this machine",
+                        forFiles()));
+    }
+
+    private Fix forFiles() {
+        return Fix.of(
+                        switch (line.name()) {
+                            case "snapshot export" ->
+                                "run it on this machine without --group, with the backup's s3:// URL as its source";
+                            case "snapshot save", "snapshot restore" -> "use an s3:// URL";
+                            default -> "leave the file out";
+                        })
+                .then("for a file on a member, give its absolute path, and add --instance ID");
     }
 
     private Stream<String> files() {
