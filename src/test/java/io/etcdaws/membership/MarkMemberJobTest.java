@@ -37,7 +37,7 @@ class MarkMemberJobTest {
                 "mark-member",
                 it -> new MarkMemberJob(it, entries, (change, _) -> {
                     mark = change.value().replace("i-0000000a ", "");
-                    written.add(mark);
+                    written.add(mark.replaceFirst(" set=.*", ""));
                     return "tagged";
                 })));
     }
@@ -70,6 +70,19 @@ class MarkMemberJobTest {
         round("leader index 7");
 
         assertEquals(List.of("c1 1 7 periodic", "c1 1 7 periodic"), written);
+    }
+
+    @Test
+    void aMarkWithoutThisNodesSettingsIsRewrittenOnce() {
+        round("leader index 7");
+        String withSettings = mark;
+        mark = "c1 1 7 periodic";
+        for (int minute = 1; minute <= 5; minute++) {
+            round("leader index 7");
+        }
+
+        assertEquals(2, written.size());
+        assertEquals(withSettings, mark);
     }
 
     @Test
