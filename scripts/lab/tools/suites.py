@@ -86,12 +86,14 @@ def slow_unit_tests(name: str, features: str, tags: str = "") -> Suite:
 # Another suite runs beside the unit tests, so a second process would only load and compile everything again.
 ONE_PROCESS = "-Dsurefire.forks=1"
 
-# scripts/test runs these. They need no root.
-COMMIT = [
-    Suite("capabilities", integration_tests("'capability&!thorough'", forks=2), ("commit",)),
+FAST = [
     Suite("unit", unit_tests(f"{ONE_PROCESS} -DexcludedGroups=slow,root,thorough"), ("commit",), after=("classes",)),
     Suite("scripts", python_tests("scripts", "and not linters and not thorough"), ("commit", "deploy"), after=("tools",)),
 ]
+# Its two processes run a group each, and need a processor each. With less, the timeouts of the program expire.
+CAPABILITIES = Suite("capabilities", integration_tests("'capability&!thorough'", forks=2), ("commit",), runs_alone=True)
+# scripts/test runs these. They need no root.
+COMMIT = [*FAST, CAPABILITIES]
 # .ci/run adds these and the linters.
 THOROUGH = [
     Suite("thorough-unit", unit_tests(f"{ONE_PROCESS} -Dgroups=thorough"), ("commit",), after=("classes",)),
@@ -103,7 +105,7 @@ LINTERS = [
     Suite("analysis", maven("-Panalysis test-compile"), after=("jar",)),
     Suite("lint", "scripts/lab/tools/lint; " + python_tests("scripts", "and linters"), after=("tools",), needs_linters=True),
 ]
-CI = [*COMMIT, *LINTERS, *THOROUGH]
+CI = [*FAST, *THOROUGH, *LINTERS, CAPABILITIES]
 
 ALL = [
     *cluster_lives(),
