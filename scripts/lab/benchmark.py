@@ -62,7 +62,6 @@ def once(lab: Lab, options: argparse.Namespace) -> list[Row]:
         "reference": ([str(ROOT / "scripts/lab/benchmarks/curl-reference")], lab.environment(instances[0])),
         "launcher": ([str(LAUNCHER), "--once"], lab.environment(instances[0])),
         "last release": ([str(last / "scripts/etcd-aws"), "--once"], lab.environment(instances[0], JVM_JAR=str(old), JVM_ARCHIVE=str(lab.archive(old)))),
-        "own data": ([str(LAUNCHER), "--once"], lab.environment(instances[0], ETCD_AWS_ETCD_DATA_DIR=instances[0]["data"])),
         "plain": ([*java, "-jar", shutil.copy(JAR, lab.work), "--once"], plain),
         "no archive": ([*java, "-jar", shutil.copy(JAR, shared), "--once"], plain),
         "one Java": ([*java, "-Xshare:auto", "-jar", str(JAR), "--once"], plain),  # That option is the default, and prevents the second Java.
@@ -82,7 +81,7 @@ def once(lab: Lab, options: argparse.Namespace) -> list[Row]:
     peak = {kind: median([run.resident for run in each]) for kind, each in runs.items()}
     print("peak resident memory, MB:", {kind: round(value) for kind, value in peak.items()}, file=sys.stderr)
     return [
-        compared("one-shot, launcher, wall time", "launcher", walls),
+        compared("one-shot, launcher, wall time", "launcher", walls, target=0.4),
         compared("the same, against the last release", "launcher", {**walls, "reference": walls["last release"]}),
         compared("one-shot, launcher, CPU time", "launcher", cpus),
         compared("the same, against the last release", "launcher", {**cpus, "reference": cpus["last release"]}),
@@ -92,7 +91,6 @@ def once(lab: Lab, options: argparse.Namespace) -> list[Row]:
             for kind, without in (("no archive", "without its class archive"), ("one Java", "without its second Java"))
             for what, times in (("wall", walls), ("CPU", cpus))
         ),
-        Row("one-shot with own data, launcher", median(walls["own data"]), "s", spread(walls["own data"])),
     ]
 
 

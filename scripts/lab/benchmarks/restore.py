@@ -159,7 +159,7 @@ def restore(lab: Lab, options: argparse.Namespace) -> list[Row]:
     times = {"reference": [run[0] for run in runs], "program": [run[1] for run in runs]}
     return [
         Row("restore of a small database, until the first write", median(quick), "s", spread(quick)),
-        compared(f"restore of {options.megabytes} MB, until the first write", "program", times, target=1.5),
+        compared(f"restore of {options.megabytes} MB, until the first write", "program", times, target=1.2),
         Row("its resident memory at most", median(run[2] for run in runs), "MB", ""),
     ]
 

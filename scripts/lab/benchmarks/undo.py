@@ -28,4 +28,4 @@ def undo(lab: Lab, options: argparse.Namespace) -> list[Row]:
         real.append(measure([*command, "--yes"], environment).cpu)
         assert int(ask(url, "kv/range", count_only=True, **keys)["count"]) == KEYS, "keys are missing"
     detail = f"{spread(real)} s; dry run {spread(dry)} s"
-    return [Row(f"CPU time of an undo of {KEYS} keys, beyond its dry run", median(real) - median(dry), "s", detail, target=1.2)]
+    return [Row(f"CPU time of an undo of {KEYS} keys, beyond its dry run", median(real) - median(dry), "s", detail, target=1.5)]

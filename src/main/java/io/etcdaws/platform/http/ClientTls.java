@@ -1,4 +1,6 @@
 package io.etcdaws.platform.http;
+import io.etcdaws.platform.os.Threads;
+import java.nio.ByteBuffer;
 
 import java.io.File;
 import java.io.IOException;
@@ -13,7 +15,7 @@ import javax.net.ssl.X509TrustManager;
 import org.jspecify.annotations.Nullable;
 
 /** TLS that trusts the authorities of Java and some more. Created on demand, so that plain HTTP loads no certificates. */
-final class ClientTls {
+public final class ClientTls {
     /** Java reads its authorities for its default context only once, but the distribution updates them. */
     private static final File TRUST_STORE = new File(
             System.getProperty("javax.net.ssl.trustStore", System.getProperty("java.home") + "/lib/security/cacerts"));
@@ -26,6 +28,14 @@ final class ClientTls {
 
     ClientTls(List<X509Certificate> authorities) {
         this.authorities = authorities;
+    }
+
+    /** Lets Java load its authorities and ciphers on another processor, by making a greeting that is never sent. A failure shows again at the first real one. */
+    public static void loadInBackground() {
+        Threads.start("load-tls", () -> {
+            SSLEngine engine = new ClientTls(List.of()).engine("localhost", 443);
+            return engine.wrap(ByteBuffer.allocate(0), ByteBuffer.allocate(engine.getSession().getPacketBufferSize()));
+        });
     }
 
     SSLEngine engine(String host, int port) throws GeneralSecurityException, IOException {

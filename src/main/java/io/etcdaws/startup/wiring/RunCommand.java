@@ -1,4 +1,5 @@
 package io.etcdaws.startup.wiring;
+import io.etcdaws.platform.http.ClientTls;
 
 import io.etcdaws.membership.peersfile.ActivityLock;
 import io.etcdaws.membership.report.PlanReport;
@@ -92,7 +93,8 @@ final class RunCommand implements Command {
     }
 
     static CommandReport runOnce(Mode mode, CommandSession session) throws Exception {
-        Settings settings = load(overrides(mode, session.invocation()), session);
+        ClientTls.loadInBackground();
+Settings settings = load(overrides(mode, session.invocation()), session);
         Duration limit = settings.reconcile().timeout().plus(GRACE);
         Thread watchdog = ProcessExit.after(limit, () -> ProcessExit.halt(limit));
         try {
