@@ -1,18 +1,20 @@
 """Runs metrics, audit and endpoints from the packed jar: against moto, and through the launcher on a node."""
 
 import json
+import subprocess
 import sys
 import time
 import unittest
 
 import boto3
 import pytest
+from werkzeug import Request, Response
 
 from emulators.report_targets import AWS_PORT
 from emulators.scratch_root import ScratchRoot
 from runbooks import block
 from server import MOTO, aws_cli_settings, listen, reset_moto, serve
-from support import LAUNCHER_SETTINGS, SCRIPTS, DirectoryTest, run, write
+from support import LAUNCHER_SETTINGS, SCRIPTS, DirectoryTest, run, wait_until, write
 
 pytestmark = [pytest.mark.suite(name="node-scripts"), pytest.mark.jar, pytest.mark.root]
 
@@ -50,6 +52,24 @@ class CloudWatchTest(DirectoryTest):
         for _ in range(2):
             self.assertEqual("", run(SCRIPTS / "etcd-aws", "audit", timeout=55, **self.environment, **unit))
         self.assertEqual([line], [event["message"] for event in logs.get_log_events(**stream)["events"]])
+
+    def test_aLineThatIsOnItsWayAtTheStopIsNotSentAgain(self) -> None:
+        arrived = []
+
+        def answer(request: Request) -> Response:
+            if request.headers["X-Amz-Target"].endswith("PutLogEvents"):
+                arrived.append(request.get_data())
+                time.sleep(1)
+            return Response("{}", headers={"x-amzn-RequestId": "1"})
+
+        write(self.directory / "journalctl", f"#!/bin/bash\n{journal('audit {}')}\n", 0o755)
+        unit = {"ETCD_AWS_AUDIT_LOG": "audit", "STATE_DIRECTORY": str(self.directory), "PATH": f"{self.directory}:/usr/bin:/bin"}
+        environment = aws_cli_settings(serve(listen(answer))) | LAUNCHER_SETTINGS | unit
+        with subprocess.Popen([SCRIPTS / "etcd-aws", "audit"], env=environment) as first:
+            wait_until(lambda: arrived, "the line is on its way", pause=0.05)
+            first.terminate()
+        run(SCRIPTS / "etcd-aws", "audit", timeout=55, **environment)
+        self.assertEqual(1, len(arrived))
 
 
 class LauncherTest(unittest.TestCase):

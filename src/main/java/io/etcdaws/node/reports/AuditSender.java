@@ -90,7 +90,7 @@ final class AuditSender {
 
     /** Follows the journal through all failures. After the stop, it sends the lines that have come until then. */
     void sendUntil(CompletableFuture<?> stop) {
-        var _ = stop.thenRun(() -> followed.ifPresent(AuditJournalReader::close));
+        closeJournalAt(stop);
         String warned = "";
         while (!stop.isDone()) {
             String problem = failureOf(true, stop).orElse(warned);
@@ -100,6 +100,30 @@ final class AuditSender {
                 warned = problem;
             }
         }
+        sendLast(stop);
+    }
+
+    /** Like {@link #sendUntil}, but ends with the journal, and fails with it. A unit then starts the process again. */
+    void sendWhileJournalRuns(CompletableFuture<?> stop) throws IOException {
+        closeJournalAt(stop);
+        try {
+            send(false, stop);
+            send(true, stop);
+        } catch (IOException e) {
+            if (!Threads.endsWithin(stop, FOR_THE_JOURNAL)) {
+                throw e;
+            }
+        }
+        if (stop.isDone()) {
+            sendLast(stop);
+        }
+    }
+
+    private void closeJournalAt(CompletableFuture<?> stop) {
+        var _ = stop.thenRun(() -> followed.ifPresent(AuditJournalReader::close));
+    }
+
+    private void sendLast(CompletableFuture<?> stop) {
         Threads.sleep(FOR_THE_JOURNAL);
         failureOf(false, stop).ifPresent(warnings);
     }
@@ -114,7 +138,7 @@ final class AuditSender {
     }
 
     /** Returns when the journal has ended, or after the stop. */
-    void send(boolean follows, CompletableFuture<?> stop) throws IOException {
+    private void send(boolean follows, CompletableFuture<?> stop) throws IOException {
         try (FileChannel lock =
                 LockFiles.open(target.state().resolve("audit.lock"), () -> {}, LockFiles.NOT_FOR_OTHERS)) {
             if (lock.tryLock() == null) {

@@ -14,7 +14,7 @@ import java.util.function.Supplier;
  */
 public final class CloudWatchReports implements AutoCloseable {
     static final Duration RETRY_DELAY = Duration.ofMinutes(1);
-    private static final Duration FOR_LAST_LINES = Duration.ofSeconds(3);
+    static final Duration FOR_LAST_LINES = Duration.ofSeconds(3);
 
     private final CompletableFuture<Boolean> stop = new CompletableFuture<>();
     private final Consumer<String> warnings;

@@ -104,14 +104,22 @@ public final class SendAuditLogCommand implements MutatingCommand<SendAuditLogCo
             Threads.await(stop); // A signal ends this process.
             return CommandReport.NOTHING;
         }
+        CompletableFuture<Boolean> ended = new CompletableFuture<>();
+        // A line that is on its way must get its answer, or the next start would send it again.
+        Runtime.getRuntime()
+                .addShutdownHook(new Thread(
+                        () -> {
+                            stop.complete(true);
+                            Threads.endsWithin(ended, CloudWatchReports.FOR_LAST_LINES);
+                        },
+                        "last-audit-lines"));
         try {
-            AuditSender sender = new AuditSender(target, session.aws(settings), retryDelay, warnings);
-            sender.send(false, stop);
-            sender.send(true, stop);
+            new AuditSender(target, session.aws(settings), retryDelay, warnings).sendWhileJournalRuns(stop);
             return CommandReport.NOTHING;
         } catch (IOException e) {
             throw new CommandFailedException(ExitCode.FAILED, target.explain(e));
         } finally {
+            ended.complete(true);
             stop.complete(true);
         }
     }
