@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.Signature;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
@@ -52,21 +53,26 @@ public record AuthorityIssuer(CertificateAuthority authority, Instant now) {
     }
 
     public ClientCredentials credentials(String user) throws IOException {
+        return credentials(user, Optional.empty());
+    }
+
+    /** The tokens never expire, but only a connection with a valid certificate can use them. */
+    ClientCredentials credentials(String user, Optional<Duration> lifetime) throws IOException {
         requireUnexpired();
         CertificateSigner signer = new CertificateSigner(authority.clients(), now);
         String key = X509Codec.newKey();
         return new ClientCredentials(
-                new PemSection(signer.signClient(key, Optional.of(user)) + key),
+                new PemSection(signer.signClient(key, Optional.of(user), lifetime) + key),
                 new PemSection(authority.members().trusted()),
-                new PemSection(signer.signClient(key, Optional.empty())),
+                new PemSection(signer.signClient(key, Optional.empty(), lifetime)),
                 new PemSection(tokens(user)));
     }
 
     /** Returns a certificate and its key for etcd's JSON API. They only allow a connection, and give no rights. */
-    String namelessCertificate() throws IOException {
+    String namelessCertificate(Optional<Duration> lifetime) throws IOException {
         requireUnexpired();
         String key = X509Codec.newKey();
-        return new CertificateSigner(authority.clients(), now).signClient(key, Optional.empty()) + key;
+        return new CertificateSigner(authority.clients(), now).signClient(key, Optional.empty(), lifetime) + key;
     }
 
     /**

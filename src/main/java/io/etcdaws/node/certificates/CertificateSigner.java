@@ -86,9 +86,14 @@ final class CertificateSigner {
                 .addExtension(Extension.subjectAlternativeName, false, all));
     }
 
-    /** It is valid as long as this signer. */
-    String signClient(String clientKey, Optional<String> user) throws IOException {
-        Instant end = certificate.getNotAfter().toInstant();
+    /** Without a lifetime, it is valid as long as this signer. */
+    String signClient(String clientKey, Optional<String> user, Optional<Duration> lifetime) throws IOException {
+        Instant last = certificate.getNotAfter().toInstant();
+        if (lifetime.filter(it -> it.compareTo(Duration.between(now, last)) > 0).isPresent()) {
+            throw new ProblemIOException(ProblemText.unchanged(
+                    "the authority expires on " + last + ", so no certificate can be valid that long"));
+        }
+        Instant end = lifetime.map(now::plus).orElse(last);
         return issue(draftLeaf(clientKey, user, end, KeyPurposeId.id_kp_clientAuth));
     }
 

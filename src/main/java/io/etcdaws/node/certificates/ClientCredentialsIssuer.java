@@ -5,6 +5,7 @@ import io.etcdaws.node.rules.certificates.TlsSource;
 import io.etcdaws.node.rules.certificates.TlsSourceContent;
 import io.etcdaws.platform.os.Threads;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
@@ -35,11 +36,13 @@ public record ClientCredentialsIssuer(CertificateContext context) {
     }
 
     /** Returns the text of the file for the client. */
-    public String apply(Plan plan) throws IOException {
+    public String apply(Plan plan, Optional<Duration> lifetime) throws IOException {
         TlsSourceContent found = plan.authority().isEmpty()
                 ? context.sources().createAuthority(plan.authority(), context.installed())
                 : plan.authority();
         AuthorityIssuer issuer = new AuthorityIssuer(CertificateAuthority.parse(found.content()), Threads.wallClock());
-        return plan.user().isPresent() ? issuer.credentials(plan.user().get()).content() : issuer.namelessCertificate();
+        return plan.user().isPresent()
+                ? issuer.credentials(plan.user().get(), lifetime).content()
+                : issuer.namelessCertificate(lifetime);
     }
 }

@@ -14,13 +14,10 @@ public final class ClientRestriction {
     private static final String ALL = "\0";
 
     /** Clients may write all keys except the membership lock. */
-    public static final List<Permission> PERMISSIONS = List.of(
-            new Permission(false, ALL, ALL),
-            new Permission(true, ALL, EtcdClient.LOCK_KEY),
-            new Permission(true, EtcdClient.LOCK_KEY + "\0", ALL));
-
-    /** Allows reading or writing a range of keys. */
-    public record Permission(boolean writes, String from, String to) {}
+    public static final List<KeyPermission> PERMISSIONS = List.of(
+            KeyPermission.of(KeyPermission.Right.READ, ALL, ALL),
+            KeyPermission.of(KeyPermission.Right.WRITE, ALL, EtcdClient.LOCK_KEY),
+            KeyPermission.of(KeyPermission.Right.WRITE, EtcdClient.LOCK_KEY + "\0", ALL));
 
     private ClientRestriction() {}
 }

@@ -3,6 +3,7 @@ package io.etcdaws.backup.restore.replay;
 import io.etcdaws.backup.restore.rules.NodeLogin;
 import io.etcdaws.platform.datadir.DatabaseFile;
 import io.etcdaws.platform.etcd.ClientRestriction;
+import io.etcdaws.platform.etcd.KeyPermission;
 import io.etcdaws.platform.os.ScratchDirectory;
 import io.etcdaws.platform.protobuf.EtcdFieldNumbers;
 import io.etcdaws.platform.protobuf.ProtobufWriter;
@@ -51,7 +52,7 @@ public record AuthenticationEnabler(ChangeReplayer replayer, NodeLogin login) {
 
     private static void restrictClients(WalAppender log) throws IOException {
         createRole(log, ClientRestriction.CLIENT);
-        for (ClientRestriction.Permission permission : ClientRestriction.PERMISSIONS) {
+        for (KeyPermission permission : ClientRestriction.PERMISSIONS) {
             append(
                     log,
                     EtcdFieldNumbers.INTERNAL_RAFT_REQUEST_AUTH_ROLE_GRANT_PERMISSION,
@@ -59,13 +60,17 @@ public record AuthenticationEnabler(ChangeReplayer replayer, NodeLogin login) {
                             .message(
                                     EtcdFieldNumbers.AUTH_ROLE_GRANT_PERMISSION_REQUEST_PERM,
                                     new ProtobufWriter()
-                                            .number(EtcdFieldNumbers.PERMISSION_PERM_TYPE, permission.writes() ? 1 : 0)
+                                            .number(
+                                                    EtcdFieldNumbers.PERMISSION_PERM_TYPE,
+                                                    permission.right().number())
                                             .bytes(
                                                     EtcdFieldNumbers.PERMISSION_KEY,
-                                                    ByteString.fromString(permission.from()))
+                                                    ByteString.fromString(permission.from())
+                                                            .decodeBase64())
                                             .bytes(
                                                     EtcdFieldNumbers.PERMISSION_RANGE_END,
-                                                    ByteString.fromString(permission.to()))));
+                                                    ByteString.fromString(permission.to())
+                                                            .decodeBase64())));
         }
         createUser(log, ClientRestriction.CLIENT, Optional.empty(), ClientRestriction.CLIENT);
         createRole(log, ClientRestriction.MARK);

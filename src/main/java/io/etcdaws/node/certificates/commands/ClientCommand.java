@@ -1,5 +1,6 @@
 package io.etcdaws.node.certificates.commands;
 
+import io.etcdaws.node.certificates.ApplicationUser;
 import io.etcdaws.node.certificates.CertificateContext;
 import io.etcdaws.node.certificates.ClientCredentialsIssuer;
 import io.etcdaws.platform.cli.CommandReport;
@@ -8,13 +9,36 @@ import io.etcdaws.platform.cli.CommandUsage;
 import io.etcdaws.platform.cli.Option;
 import io.etcdaws.platform.cli.ParsedCommandLine;
 import io.etcdaws.platform.cli.UsageException;
+import io.etcdaws.platform.etcd.ClientRestriction;
+import io.etcdaws.platform.etcd.EtcdClient;
+import io.etcdaws.platform.etcd.KeyPermission;
 import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
-/** Prints a client's credentials. */
-final class ClientCommand extends CertificateChangeCommand<ClientCredentialsIssuer.Plan> {
+/** Prints a client's credentials, and gives its user the keys that the options name. */
+final class ClientCommand extends CertificateChangeCommand<ClientCommand.Plan> {
+    record Plan(ClientCredentialsIssuer.Plan credentials, ApplicationUser user, List<ApplicationUser.Step> steps) {}
+
+    private static final Option<String> READ = Option.text(
+                    "--read",
+                    "PREFIX",
+                    "Let the user read the keys with this prefix. Creates the user and its role if necessary. Repeatable.")
+            .repeatable();
+    private static final Option<String> WRITE = Option.text(
+                    "--write", "PREFIX", "The same, for reading and writing. Repeatable.")
+            .repeatable();
+    private static final Option<Duration> DAYS = Option.of(
+            "--days",
+            "N",
+            ClientCommand::days,
+            "For how many days the certificate is valid. Default: as long as the authority.");
     private static final Option<String> AUTHORITY = Option.text(
             "--authority",
             "SOURCE",
@@ -33,19 +57,70 @@ final class ClientCommand extends CertificateChangeCommand<ClientCredentialsIssu
         return CommandUsage.of(
                         "certificates client",
                         "Print a certificate for a user of etcd, its key, the cluster's CA certificate and its tokens.")
-                .withDetails("The certificate is valid as long as the authority.")
+                .withDetails(
+                        "If you run it again, it prints a new certificate. The user keeps its rights to other prefixes.")
                 .withArgument("NAME", "The user of etcd. The user client may read and write keys.")
-                .withOptions(AUTHORITY, JSON_API)
+                .withOptions(READ, WRITE, DAYS, AUTHORITY, JSON_API)
                 .withExample(
-                        "certificates client shop",
-                        "On a member, print the credentials for the application whose user is shop.")
+                        "certificates client shop --write shop/ --days 365",
+                        "On a member, create the user shop, and print its credentials.")
                 .withExample("certificates client --json-api", "Print a certificate for Patroni.");
     }
 
     @Override
-    public ClientCredentialsIssuer.Plan plan(CommandSession session) throws IOException, UsageException {
-        return new ClientCredentialsIssuer(context(session))
-                .plan(userIn(session.invocation()), session.invocation().value(AUTHORITY));
+    public void check(ParsedCommandLine line) throws UsageException {
+        prefixesIn(line);
+    }
+
+    @Override
+    public Plan plan(CommandSession session) throws IOException, UsageException {
+        ParsedCommandLine line = session.invocation();
+        Optional<String> name = userIn(line);
+        ApplicationUser user = new ApplicationUser(context(session), name.orElse(""), prefixesIn(line));
+        return new Plan(
+                new ClientCredentialsIssuer(context(session)).plan(name, line.value(AUTHORITY)), user, user.plan());
+    }
+
+    private static Duration days(String text) {
+        if (!text.matches("[1-9][0-9]{0,4}")) {
+            throw new IllegalArgumentException("'" + text + "' is not a number of days, such as 365");
+        }
+        return Duration.ofDays(Long.parseLong(text));
+    }
+
+    private static Map<String, KeyPermission.Right> prefixesIn(ParsedCommandLine line) throws UsageException {
+        Map<String, KeyPermission.Right> prefixes = new TreeMap<>();
+        for (ParsedCommandLine.Given given : line.given()) {
+            if (given.name().equals(WRITE.name())) {
+                prefixes.put(given.value(), KeyPermission.Right.READWRITE);
+            } else if (given.name().equals(READ.name())) {
+                prefixes.putIfAbsent(given.value(), KeyPermission.Right.READ);
+            }
+        }
+        if (prefixes.isEmpty()) {
+            return prefixes;
+        }
+        if (line.has(JSON_API) || line.has(AUTHORITY)) {
+            throw new UsageException(
+                    "--read and --write create a user for this member's cluster, so leave out --json-api and --authority");
+        }
+        if (line.argument()
+                .filter(Set.of("root", ClientRestriction.CLIENT, ClientRestriction.MARK)::contains)
+                .isPresent()) {
+            throw new UsageException(
+                    "etcd-aws needs the role " + line.argument().orElseThrow() + " as it is. Choose another NAME");
+        }
+        if (prefixes.containsKey("")) {
+            throw new UsageException(
+                    "a PREFIX is empty. For all keys, use the NAME client, without --read and --write");
+        }
+        if (prefixes.entrySet().stream()
+                .anyMatch(it ->
+                        it.getValue() != KeyPermission.Right.READ && EtcdClient.LOCK_KEY.startsWith(it.getKey()))) {
+            throw new UsageException(
+                    "no application may write the key " + EtcdClient.LOCK_KEY + ". Choose a longer PREFIX");
+        }
+        return prefixes;
     }
 
     private static Optional<String> userIn(ParsedCommandLine line) throws UsageException {
@@ -66,13 +141,21 @@ final class ClientCommand extends CertificateChangeCommand<ClientCredentialsIssu
     }
 
     @Override
-    public CommandReport describe(ClientCredentialsIssuer.Plan plan) {
-        return planned(plan.steps());
+    public CommandReport describe(Plan plan) {
+        return planned(Stream.concat(
+                        plan.steps().stream().map(ApplicationUser.Step::line), plan.credentials().steps().stream())
+                .toList());
     }
 
     @Override
-    public CommandReport apply(ClientCredentialsIssuer.Plan plan, CommandSession session) throws IOException {
-        String content = new ClientCredentialsIssuer(context(session)).apply(plan);
+    public CommandReport apply(Plan plan, CommandSession session) throws IOException {
+        // The certificate comes first, so that a refused lifetime changes nothing.
+        String content = new ClientCredentialsIssuer(context(session))
+                .apply(plan.credentials(), session.invocation().value(DAYS));
+        for (ApplicationUser.Step step : plan.steps()) {
+            plan.user().take(step);
+            session.terminal().errors().println("etcd-aws: done: " + step.line());
+        }
         return CommandReport.of(content, Map.of("credentials", content));
     }
 }

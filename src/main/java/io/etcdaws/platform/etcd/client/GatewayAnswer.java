@@ -1,6 +1,7 @@
 package io.etcdaws.platform.etcd.client;
 
 import io.etcdaws.platform.etcd.EtcdException;
+import io.etcdaws.platform.etcd.KeyPermission;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Optional;
@@ -73,6 +74,22 @@ public final class GatewayAnswer {
 
     public List<String> roles() {
         return json().texts("roles").toList();
+    }
+
+    public List<String> users() {
+        return json().texts("users").toList();
+    }
+
+    /** Those of a role. etcd leaves out the first kind of right. */
+    public List<KeyPermission> permissions() {
+        return json().objects("perm")
+                .map(it -> new KeyPermission(
+                        it.text("permType").isEmpty()
+                                ? KeyPermission.Right.READ
+                                : KeyPermission.Right.valueOf(it.text("permType")),
+                        it.text("key"),
+                        it.text("range_end")))
+                .toList();
     }
 
     /** The host and port of the first client URL of each member that has one. */

@@ -1,6 +1,6 @@
 package io.etcdaws.platform.etcd.client;
 
-import io.etcdaws.platform.etcd.ClientRestriction;
+import io.etcdaws.platform.etcd.KeyPermission;
 import io.etcdaws.platform.etcd.credentials.ClientKeyManager;
 import io.etcdaws.platform.files.FileErrors;
 import io.etcdaws.platform.http.JdkHttpCaller;
@@ -20,6 +20,8 @@ public final class GatewayRequest {
     public static final GatewayRequest LIST_MEMBERS = post("/cluster/member/list", new EtcdJson());
     public static final GatewayRequest LIST_ROLES = post("/auth/role/list", new EtcdJson());
     public static final GatewayRequest ENABLE_AUTHENTICATION = post("/auth/enable", new EtcdJson());
+    public static final GatewayRequest DISABLE_AUTHENTICATION = post("/auth/disable", new EtcdJson());
+    public static final GatewayRequest LIST_USERS = post("/auth/user/list", new EtcdJson());
 
     private final String path;
     private final Optional<String> body;
@@ -37,15 +39,23 @@ public final class GatewayRequest {
         return post("/auth/role/add", new EtcdJson().put("name", role));
     }
 
+    public static GatewayRequest getRole(String role) {
+        return post("/auth/role/get", new EtcdJson().put("role", role));
+    }
+
+    public static GatewayRequest getUser(String user) {
+        return post("/auth/user/get", new EtcdJson().put("name", user));
+    }
+
     public static GatewayRequest deleteRole(String role) {
         return post("/auth/role/delete", new EtcdJson().put("role", role));
     }
 
-    public static GatewayRequest grantPermission(String role, ClientRestriction.Permission permission) {
+    public static GatewayRequest grantPermission(String role, KeyPermission permission) {
         EtcdJson range = new EtcdJson()
-                .put("permType", permission.writes() ? "WRITE" : "READ")
-                .putBytes("key", permission.from())
-                .putBytes("range_end", permission.to());
+                .put("permType", permission.right().name())
+                .put("key", permission.from())
+                .put("range_end", permission.to());
         return post("/auth/role/grant", new EtcdJson().put("name", role).put("perm", range));
     }
 

@@ -66,6 +66,21 @@ class CertificateCommandsTest {
         assertFalse(certificate.getSubjectX500Principal().getName().contains("CN="), certificate::toString);
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "shop --write=",
+                "shop --write etcd",
+                "shop --days 0",
+                "root --read a",
+                "client --read a",
+                "--json-api --read a",
+                "shop --read a --authority /ca"
+            })
+    void rightsThatCannotBeGivenAreRefusedFirst(String arguments) {
+        assertEquals(ExitCode.CONFIGURATION, commands.lines.run("certificates client " + arguments));
+    }
+
     @Test
     void renewPrintsOnlyTheReplacedFiles() throws IOException {
         commands.assertFails("renew", "etcd-aws setup has not run on this machine yet");
