@@ -117,10 +117,12 @@ final class LauncherTest {
     @ValueSource(
             strings = {
                 "JVM_OPTIONS=-Da=1 -Db",
+                "export\tJVM_OPTIONS=-Da=1 -Db",
                 "JVM_OPTIONS=-Dold\r\n export JVM_OPTIONS = '-Da=1 -Db' \r\n",
                 "JVM_OPTIONS=\"-Da=1 -Db\""
             })
     void theLauncherTakesTheOptionsOfJava(String text) throws Exception {
+        environment.put("JVM_OPTIONS", "");
         Result result = launch(text, "--once");
 
         assertEquals("", result.errors());
@@ -130,8 +132,8 @@ final class LauncherTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"JVM_OPTIONS=-Da \\\n -Db", "JVM_OPTIONS='-Da\n-Db'"})
-    void optionsOnSeveralLinesAreNamedAndStopNoStart(String text) throws Exception {
+    @ValueSource(strings = {"JVM_OPTIONS=-Da \\\n -Db", "JVM_OPTIONS='-Da\n-Db'", "JVM_OPTIONS=-Da # more"})
+    void optionsOnSeveralLinesOrWithACommentAreNamedAndStopNoStart(String text) throws Exception {
         Result result = launch(text, "--once");
 
         assertEquals(0, result.code());
