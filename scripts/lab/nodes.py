@@ -244,11 +244,14 @@ class Machine:
         self.process.wait(PATIENCE_SECONDS)  # systemd-nspawn exits on reboot and must be started again
         self.boot()
 
-    def destroy(self) -> None:
-        """Simulates a power failure by killing the container's systemd. systemd-nspawn then cleans up."""
+    def cut_power(self) -> None:
+        """Kills the container's systemd. systemd-nspawn then cleans up."""
         if self.process.poll() is None and (init := self.init()):
             os.kill(int(init), signal.SIGKILL)
         self.process.wait(PATIENCE_SECONDS)
+
+    def destroy(self) -> None:
+        self.cut_power()
         run("ip", "netns", "delete", self.namespace, code=None)
         run("umount", self.root, code=None)
         for cgroup in self.cgroups:

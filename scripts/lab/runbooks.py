@@ -16,6 +16,8 @@ ELSEWHERE = {
     "Revoke the user client": "connect/tls.md",
     "The authority has expired": "connect/tls.md",
     "The steps": "install/from-etcd-aws-cluster.md",
+    "Turn TLS on": "connect/add-tls.md",
+    "Go back to plain connections": "connect/add-tls.md",
 }
 # The content of the file that the manual sources. The machines of earlier releases lack that file.
 ETCDCTL_VARIABLES = (ROOT / "scripts/node/etcdctl-env").read_text()

@@ -33,6 +33,8 @@ LONGEST_PAUSE_SECONDS = 5
 class Cluster:
     """Machines from the image, in a group of their own. If a `with` block fails, it prints their journals."""
 
+    etcdctl_path = "/usr/local/bin/etcdctl"
+
     def __init__(self, size: int = 3) -> None:
         disks = image_disks()
         self.started = time.monotonic()
@@ -84,7 +86,7 @@ class Cluster:
         return self.cloud.aws.ask(f"lifecycle {machine.instance}")
 
     def etcdctl_command(self, *arguments: str) -> list[str]:
-        return ["env", "ETCDCTL_API=3", "/usr/local/bin/etcdctl", *arguments]
+        return ["env", "ETCDCTL_API=3", self.etcdctl_path, *arguments]
 
     def etcdctl(self, machine: Machine, *arguments: str) -> Any:
         return json.loads(machine.run(*self.etcdctl_command("-w", "json", *arguments)).splitlines()[-1])

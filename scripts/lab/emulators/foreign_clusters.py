@@ -27,6 +27,8 @@ def line_for_new_instances(said: str) -> str:
 class ForeignCluster(Cluster):
     """Healthy members with the names etcd1, etcd2 and so on. The package of etcd-aws is installed, but setup has not run."""
 
+    etcdctl_path = "/root/etcdctl"
+
     def __init__(self, installation: Installation, size: int = 3) -> None:
         super().__init__(size)
         self.installation = installation
@@ -159,7 +161,7 @@ class ForeignCluster(Cluster):
         listening = self.installation.options.get("listen-client-urls", self.client_url("127.0.0.1"))
         certificates = ("--cacert=/root/ca.pem", "--cert=/root/admin.pem", "--key=/root/admin-key.pem")
         url = listening.split(",")[-1].replace("0.0.0.0", "127.0.0.1")
-        return ["/root/etcdctl", f"--endpoints={url}", *(certificates if url.startswith("https") else ()), *self.login, *arguments]
+        return [self.etcdctl_path, f"--endpoints={url}", *(certificates if url.startswith("https") else ()), *self.login, *arguments]
 
     def take_over(self, node: Machine, *options: str, code: int = 0) -> str:
         login = f"--set ETCD_AWS_ETCD_USERNAME=root --set ETCD_AWS_ETCD_PASSWORD_FILE={PASSWORD_FILE}" if self.login else ""

@@ -50,7 +50,7 @@ class Laptop:
     def run(self, *arguments: str, code: int | None = 0, typed: str = "") -> str:
         """Runs `etcd-aws --group GROUP ARGUMENT...`, and returns all that it prints."""
         process = self.start(*arguments)
-        said = process.communicate(typed, timeout=2 * PATIENCE_SECONDS)[0]
+        said = process.communicate(typed, timeout=5 * PATIENCE_SECONDS)[0]
         print(f"$ etcd-aws --group {GROUP} {' '.join(arguments)}\n{said}")
         assert code in (None, process.returncode), f"exit code {process.returncode}: {said}"
         return said

@@ -24,6 +24,7 @@ class AcceptanceOnMachinesTest(OperatorTest):
         # The waits for the alarms take their full time, or an alarm would add up the unready minutes of several steps.
         self.stub("sleep", "exec /bin/sleep $(($1 < 3 ? 0 : $1 < 120 ? 3 : $1))")
         with Members("member", size=0) as members:
+            members.settings = ("ETCD_AWS_RECONCILE_INTERVAL=5s", "ETCD_AWS_BOOTSTRAP_STABLE_MARGIN=1s")  # the commands need processor time, too
             account = RunningAccount(MachineFleet(members))
 
             def answer(request: Request) -> Any:

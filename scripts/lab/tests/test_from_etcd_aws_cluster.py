@@ -7,39 +7,16 @@ from urllib.parse import parse_qsl
 import pytest
 from werkzeug import Request, Response
 
-from emulators.cluster import GROUP, unit_property
-from emulators.foreign_clusters import ForeignCluster, line_for_new_instances
-from emulators.installations import Installation
-from nodes import AWS_ADDRESS, AWS_URL, Machine
+from emulators.cluster import unit_property
+from emulators.foreign_clusters import line_for_new_instances
+from emulators.scripted_cluster import VARIABLES, WITH_THE_SCRIPT, ScriptedCluster
+from nodes import AWS_ADDRESS, AWS_URL
 from runbooks import block
-from support import ETCD_OF_NEW_STACKS, ROOT, wait_until
+from support import ROOT, wait_until
 
 pytestmark = [pytest.mark.suite(name="machines-takeover"), pytest.mark.machines]
 
-VARIABLES = f"GROUP={GROUP} ROLE=members BUCKET=etcd-backup SCRIPT_UNIT=etcd-peers.service\n"
-PEERS_FILE = "/etc/sysconfig/etcd-peers"
-SCRIPT = "/usr/local/bin/etcd-aws-cluster"
-SCRIPT_UNIT = f"[Service]\nType=oneshot\nRemainAfterExit=yes\nExecStart={SCRIPT}\n\n[Install]\nWantedBy=multi-user.target\n"
 HOOKS_PORT = 8335
-WITH_THE_SCRIPT = Installation(
-    etcd=ETCD_OF_NEW_STACKS,
-    service=f"User=etcd\nEnvironmentFile={PEERS_FILE}\n\n[Unit]\nRequires=etcd-peers.service\nAfter=network-online.target etcd-peers.service",
-)
-
-
-class ScriptedCluster(ForeignCluster):
-    """The script gives etcd its name and its members, and the unit's flags give it all else."""
-
-    def options_of(self, node: Machine, name: str) -> dict[str, str]:
-        return {option: value for option, value in super().options_of(node, name).items() if option not in ("name", "initial-cluster", "initial-cluster-state")}
-
-    def start_member(self, node: Machine) -> None:
-        members = ",".join(f"{other.instance}=http://{other.address}:2380" for other in self.nodes)
-        lines = f'ETCD_INITIAL_CLUSTER_STATE=new\nETCD_NAME={node.instance}\nETCD_INITIAL_CLUSTER="{members}"'
-        node.write(f"#!/bin/sh\nmkdir -p /etc/sysconfig\n[ -e {PEERS_FILE} ] || echo '{lines}' >{PEERS_FILE}\n", SCRIPT, 0o755)
-        node.write(SCRIPT_UNIT, "/etc/systemd/system/etcd-peers.service")
-        node.run("systemctl", "enable", "etcd-peers")
-        super().start_member(node)
 
 
 class FromEtcdAwsClusterTest(unittest.TestCase):

@@ -23,7 +23,7 @@ class AuthorityTest(DirectoryTest):
         with SecureCluster("once", size=1) as cluster:
             (node,) = cluster.nodes
             proxy = cluster.add_proxy()
-            connect = "cd /root\n" + block("Connect an application", "role add")
+            connect = "cd /root\n" + block("Connect an application", "--write shop/")
             cluster.run_block(node, connect.replace("shop", "bank") + "mv application.pem bank.pem")
             cluster.run_block(node, connect + "mv application.pem leaked.pem\n" + AS.format("leaked", "put shop/a 1"))
             self.assert_denied(cluster, node, AS.format("leaked", "get bank/a"))
@@ -57,7 +57,7 @@ class AuthorityTest(DirectoryTest):
     def test_aClusterWhoseAuthorityHasExpiredServesAgainWithItsDataAndUsers(self):
         with SecureCluster("member") as cluster:
             first, proxy = cluster.nodes[0], cluster.add_proxy()
-            cluster.run_block(first, "cd /root\n" + block("Connect an application", "role add") + "etcdctl put shop/greeting hello")
+            cluster.run_block(first, "cd /root\n" + block("Connect an application", "--write shop/") + "etcdctl put shop/greeting hello")
             members, old_key = cluster.members(first), first.run("cat", f"{PKI}/node-key.pem")
             self.let_authority_end(cluster, days=180)
             self.assertRegex(first.try_run("etcd-aws", "doctor"), r"warn +certificates: the authority")

@@ -49,7 +49,7 @@ class RotationTest(unittest.TestCase):
         with SecureCluster("once", size=1) as cluster:
             (node,) = cluster.nodes
             node.run("systemctl", "stop", "etcd-aws-certificates.timer", "etcd-aws-certificates.service")
-            cluster.run_block(node, "cd /root\n" + block("Connect an application", "role add") + "mv application.pem leaked.pem")
+            cluster.run_block(node, "cd /root\n" + block("Connect an application", "--write shop/") + "mv application.pem leaked.pem")
             cluster.run_block(node, "cd /root\n" + block("Revoke a client certificate", "user delete"))
 
             node.run("systemctl", "stop", "etcd")

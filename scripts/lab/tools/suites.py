@@ -162,6 +162,8 @@ ALL = [
     machines("machines-takeover", "node membership"),
     machines("machines-neighbor", "node membership"),
     machines("machines-authority", "node"),
+    machines("machines-tls", "node tls remote"),
+    machines("machines-tls-bad-day", "node tls"),
     *installations(),
     machines("machines-operator", "node remote"),
     machines("machines-restore", "node backup"),

@@ -61,14 +61,24 @@ class ArchitectureTest {
             entry("backup", List.of("membership")),
             entry("proxy", List.of()),
             entry("remote", List.of()),
-            entry("health", List.of("proxy", "membership", "maintenance.rules", "backup")),
+            entry("tls", List.of("membership", "node")),
+            entry("health", List.of("proxy", "membership", "maintenance.rules", "backup", "tls.rules")),
             entry("node", List.of("proxy.rules", "membership.rules", "backup.store")),
             entry(
                     "sandbox",
                     List.of("platform.os", "platform.cli", "platform.ExitCode", "health.page", "model.advice")),
             entry(
                     "startup",
-                    List.of("proxy", "membership", "maintenance", "backup", "health", "node", "remote", "sandbox")));
+                    List.of(
+                            "proxy",
+                            "membership",
+                            "maintenance",
+                            "backup",
+                            "health",
+                            "node",
+                            "remote",
+                            "tls",
+                            "sandbox")));
 
     @Test
     void packagesHaveNoCycles() {

@@ -2,12 +2,14 @@ package io.etcdaws.model;
 
 import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.etcd.PeerUrl;
+import io.etcdaws.model.tag.TlsStage;
 import java.time.Duration;
 import java.util.Optional;
 
 /**
  * The settings that influence decisions. {@code application.conf} explains them.
  *
+ * @param tlsStage empty if no command has changed the TLS of this node
  * @param periodic the settings of periodic mode; empty in other modes
  */
 public record DecisionPolicy(
@@ -16,6 +18,7 @@ public record DecisionPolicy(
         Bootstrap bootstrap,
         String peerScheme,
         int peerPort,
+        Optional<TlsStage> tlsStage,
         Optional<Periodic> periodic) {
     /**
      * How members join and leave.
@@ -71,7 +74,7 @@ public record DecisionPolicy(
     }
 
     public DecisionPolicy withoutPeriodicRules() {
-        return new DecisionPolicy(role, membership, bootstrap, peerScheme, peerPort, Optional.empty());
+        return new DecisionPolicy(role, membership, bootstrap, peerScheme, peerPort, tlsStage, Optional.empty());
     }
 
     public PeerUrl peerUrl(HostAddress address) {

@@ -2,12 +2,14 @@ package io.etcdaws.model;
 
 import io.etcdaws.model.aws.InstanceId;
 import io.etcdaws.model.etcd.ClusterId;
+import io.etcdaws.model.read.ReadResult;
 import io.etcdaws.model.tag.BackupLocationsTag;
 import io.etcdaws.model.tag.FoundersTag;
 import io.etcdaws.model.tag.LastAgreement;
 import io.etcdaws.model.tag.MemberMark;
 import io.etcdaws.model.tag.MemberSettings;
 import io.etcdaws.model.tag.OperatorPause;
+import io.etcdaws.model.tag.TlsStage;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
@@ -24,6 +26,7 @@ import java.util.stream.Stream;
  * @param marks by their places, in ascending order from 1
  * @param agreement it may be about an earlier cluster
  * @param beganClosed whether {@code setup} has kept other users from the role of the first members without being told to
+ * @param tls absent if no command has changed the cluster's TLS
  * @param room how many more tags the group can get for marks and the agreement, if each other part of the record keeps its room
  */
 public record GroupRecord(
@@ -34,6 +37,7 @@ public record GroupRecord(
         Map<Integer, MemberMark> marks,
         Optional<LastAgreement> agreement,
         boolean beganClosed,
+        ReadResult<TlsStage> tls,
         int room,
         TagKeys keys) {
     /** AWS's limit for a group. */
@@ -49,6 +53,7 @@ public record GroupRecord(
         MARK,
         AGREEMENT,
         CLOSED,
+        TLS,
         BACKUP,
         /** A pause holds for all clusters of a group. */
         PAUSE,
@@ -62,6 +67,7 @@ public record GroupRecord(
                 case MARK -> prefix + ":founders:";
                 case AGREEMENT -> prefix + ":founders:data";
                 case CLOSED -> prefix + ":founders:closed";
+                case TLS -> prefix + ":founders:tls";
                 case BACKUP -> prefix + ":backup";
                 case PAUSE -> OperatorPause.TAG;
                 case PAUSE_SEEN -> OperatorPause.CONFIRMATION_TAG;
@@ -116,12 +122,20 @@ public record GroupRecord(
                 marksIn(tags, Part.MARK.keyBeside(clusterKey)),
                 LastAgreement.parse(valueOf(Part.AGREEMENT, tags, clusterKey)),
                 valueOf(Part.CLOSED, tags, clusterKey).contains(RecordChange.CLOSED.value()),
+                stageIn(valueOf(Part.TLS, tags, clusterKey).strip()),
                 MOST_TAGS - tags.size() - (int) missing,
                 TagKeys.in(tags, clusterKey));
     }
 
     private static String valueOf(Part part, Map<String, String> tags, String clusterKey) {
         return tags.getOrDefault(part.keyBeside(clusterKey), "");
+    }
+
+    private static ReadResult<TlsStage> stageIn(String value) {
+        return value.isEmpty() || TlsStage.parse(value).isPresent()
+                ? ReadResult.of(TlsStage.parse(value))
+                : new ReadResult.Unreadable<>("the group's tags name the TLS stage '" + value
+                        + "', which this version of etcd-aws does not know");
     }
 
     private static Map<Integer, MemberMark> marksIn(Map<String, String> tags, String prefix) {
@@ -137,11 +151,12 @@ public record GroupRecord(
     }
 
     public GroupRecord with(Optional<ClusterTag> other) {
-        return new GroupRecord(other, pause, backups, founders, marks, agreement, beganClosed, room, keys);
+        return new GroupRecord(other, pause, backups, founders, marks, agreement, beganClosed, tls, room, keys);
     }
 
     GroupRecord with(LastAgreement known) {
-        return new GroupRecord(cluster, pause, backups, founders, marks, Optional.of(known), beganClosed, room, keys);
+        return new GroupRecord(
+                cluster, pause, backups, founders, marks, Optional.of(known), beganClosed, tls, room, keys);
     }
 
     public Optional<LastAgreement> agreementOf(ClusterId id) {

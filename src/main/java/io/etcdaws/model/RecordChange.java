@@ -6,6 +6,7 @@ import io.etcdaws.model.tag.FoundersTag;
 import io.etcdaws.model.tag.LastAgreement;
 import io.etcdaws.model.tag.MemberMark;
 import io.etcdaws.model.tag.OperatorPause;
+import io.etcdaws.model.tag.TlsStage;
 
 /**
  * A new value for one tag of the {@link GroupRecord}. AWS cannot change one tag from two nodes safely, so each part has its own.
@@ -29,6 +30,10 @@ public record RecordChange(GroupRecord.Part part, int place, String value) {
 
     public static RecordChange of(OperatorPause pause) {
         return new RecordChange(GroupRecord.Part.PAUSE, 0, pause.tag());
+    }
+
+    public static RecordChange of(TlsStage stage) {
+        return new RecordChange(GroupRecord.Part.TLS, 0, stage.toString());
     }
 
     public static RecordChange of(LastAgreement agreement) {

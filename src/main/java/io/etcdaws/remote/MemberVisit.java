@@ -18,9 +18,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Runs a command on all members in turn. After each one, it waits until the group is healthy. */
+/**
+ * Runs a command on all members in turn. After each one, it waits until the group is healthy. A command that {@linkplain RemoteLine#needsPasses needs
+ * several passes} gets them, until one has changed no URL of a member.
+ */
 final class MemberVisit {
     private static final Duration FOR_HEALTH = Duration.ofMinutes(10);
     private static final Duration BETWEEN_SURVEYS = Duration.ofSeconds(2);
@@ -47,12 +51,20 @@ final class MemberVisit {
     }
 
     /** Goes on after the member on which an interrupted run has ended, if there is one. */
-    CommandReport run(Optional<RemoteRequest.Result> resumed) throws CommandFailedException, IOException {
+    CommandReport run(Optional<RemoteRequest.Result> resumed, boolean needsPasses)
+            throws CommandFailedException, IOException {
         Optional<CommandReport> stop = resumed.flatMap(this::after);
         if (resumed.isEmpty()) {
             seen = group.surveyByAny(choice.candidates());
         }
+        Optional<Set<String>> urlsBefore = seen.filter(_ -> resumed.isEmpty()).map(NodeSurvey::urls);
         while (stop.isEmpty()) {
+            if (choice.next(visitedIds(), seen).isEmpty()
+                    && needsPasses
+                    && !seen.map(NodeSurvey::urls).equals(urlsBefore)) {
+                urlsBefore = seen.map(NodeSurvey::urls);
+                visited.clear();
+            }
             Optional<InstanceId> next = choice.next(visitedIds(), seen);
             if (next.isEmpty()) {
                 return summary();

@@ -31,6 +31,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletionException;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 
@@ -56,7 +58,14 @@ final class RemoteGroup {
 
     private record Data(@Nullable String cluster) {}
 
-    private record Peer(String address, boolean healthy, boolean leads, boolean learner) {
+    private record Urls(List<String> peerUrls, List<String> clientUrls) {}
+
+    private record Peer(
+            String address,
+            boolean healthy,
+            boolean leads,
+            boolean learner,
+            @Nullable List<Urls> members) {
         NodeSurvey.Role role() {
             return leads ? NodeSurvey.Role.LEADER : learner ? NodeSurvey.Role.LEARNER : NodeSurvey.Role.FOLLOWER;
         }
@@ -159,6 +168,11 @@ final class RemoteGroup {
                 seen.group().name(),
                 roles,
                 Optional.ofNullable(seen.dataDirectory().cluster()).map(ClusterId::parseHex),
-                revision == null ? OptionalLong.empty() : OptionalLong.of(revision)));
+                revision == null ? OptionalLong.empty() : OptionalLong.of(revision),
+                seen.peers().stream()
+                        .filter(Peer::healthy)
+                        .flatMap(it -> Stream.ofNullable(it.members()).flatMap(List::stream))
+                        .flatMap(it -> Stream.concat(it.peerUrls().stream(), it.clientUrls().stream()))
+                        .collect(Collectors.toSet())));
     }
 }

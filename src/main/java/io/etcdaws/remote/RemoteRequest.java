@@ -54,7 +54,7 @@ final class RemoteRequest {
             requireAgents(choice, placement, named);
         }
         CommandReport report = visitsAll
-                ? new MemberVisit(session, group, this, visited, choice).run(found)
+                ? new MemberVisit(session, group, this, visited, choice).run(found, line.needsPasses())
                 : (found.isPresent() ? found.get() : send(choose(placement, named, choice))).print(session);
         if (session.terminal().results().checkError()) {
             throw new CommandFailedException(

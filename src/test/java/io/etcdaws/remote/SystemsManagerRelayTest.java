@@ -251,6 +251,18 @@ class SystemsManagerRelayTest {
     }
 
     @Test
+    void theStagesOfTlsGetPassesUntilOneChangesNoUrl() throws IOException {
+        String plan = RemoteFixture.plan(1, "follower", "follower", "leader")
+                .replace(
+                        "\"healthy\":true",
+                        "\"healthy\":true,\"members\":[{\"peerUrls\":[\"'$(head -4 ../calls | grep -c .)'\"],\"clientUrls\":[]}]");
+        operator.script("plan", "touch ../calls; " + plan);
+
+        assertEquals(0, operator.run("tls enable"));
+        assertEquals(9, operator.calls().size());
+    }
+
+    @Test
     void aVisitStopsAtTheFirstFailure() throws IOException {
         operator.script(SECOND + "/setup", "exit 1");
 

@@ -38,7 +38,7 @@ final class LauncherCommandsTest {
             new Choice(144, false, "usage, history, undo"),
             new Choice(104, false, "snapshot, snapshot inspect, snapshot verify, snapshot prune, snapshot delete"),
             new Choice(104, false, "snapshot restore, snapshot bootstrap, snapshot export"),
-            new Choice(96, true, "setup, setup for-deploy"),
+            new Choice(96, true, "setup, setup for-deploy, tls, tls enable, tls disable"),
             new Choice(72, true, "audit"),
             new Choice(96, true, "endpoints, data-id"),
             new Choice(96, true, "certificates, certificates refresh, certificates renew, certificates restart-etcd"),

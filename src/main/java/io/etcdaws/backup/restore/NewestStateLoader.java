@@ -89,7 +89,12 @@ final class NewestStateLoader {
         Optional<NodeLogin> login = preparer.ports()
                 .peers()
                 .login()
-                .filter(it -> NewestStateRules.turnsAuthenticationOn(it, hasGroupsNewestUsers));
+                .filter(it -> NewestStateRules.turnsAuthenticationOn(
+                        it,
+                        hasGroupsNewestUsers,
+                        inventory
+                                .group()
+                                .flatMap(seen -> seen.group().record().tls().ifKnown())));
         return kept.users().requiresLogin() || login.isEmpty()
                 ? new Result(database, kept)
                 : new Result(requiringLogin(login.get()), kept.requiringLogin());

@@ -135,6 +135,7 @@ public final class HealthChecks {
         new EtcdChecks(input, found).run(nodes);
         new MachineChecks(input, found).run();
         new SettingsAgreementChecks(input, found.about(input.seen().group().name())).run();
+        new TlsStageChecks(input, found.about(input.seen().group().name())).run();
         new BackupChecks(input, found).run();
         input.facts().periodic().check(found);
 

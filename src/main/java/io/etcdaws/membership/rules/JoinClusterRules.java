@@ -14,6 +14,7 @@ import io.etcdaws.membership.rules.decision.Decision.Wait;
 import io.etcdaws.membership.rules.decision.DecisionReason;
 import io.etcdaws.membership.rules.decision.Rule;
 import io.etcdaws.membership.rules.lifecycle.JoinEligibilityRules;
+import io.etcdaws.membership.rules.lifecycle.TlsStageJoinRules;
 import io.etcdaws.membership.rules.marks.MarkRules;
 import io.etcdaws.model.ClusterFinder;
 import io.etcdaws.model.ClusterView;
@@ -70,6 +71,7 @@ record JoinClusterRules(ClusterView view, Observation observation, DecisionPolic
                             + " read")));
         }
         return JoinEligibilityRules.ofSelf(observation, Rule.JOIN_CLUSTER)
+                .or(() -> TlsStageJoinRules.ofSelf(view, observation, policy, Rule.JOIN_CLUSTER))
                 .or(() -> LeaveClusterRules.waitIfSpare(view, observation))
                 .or(this::waitForOwnEtcd)
                 .or(this::waitOnStandby)

@@ -69,7 +69,9 @@ public final class StartWithOwnDataRules {
      */
     public static Optional<String> describeOtherPeerUrl(InitialCluster file, DecisionPolicy policy) {
         List<PeerUrl> own = file.ownPeerUrls();
-        if (own.isEmpty() || own.stream().anyMatch(url -> url.differsOnlyInHost(policy.peerUrl(url.host())))) {
+        if (own.isEmpty()
+                || policy.tlsStage().isPresent()
+                || own.stream().anyMatch(url -> url.differsOnlyInHost(policy.peerUrl(url.host())))) {
             return Optional.empty();
         }
         PeerUrl configured = policy.peerUrl(own.getFirst().host());

@@ -22,6 +22,13 @@ public final class EtcdAwsCommand {
     public static final ShellCommand RESTART_ETCD = own("restart-etcd");
     public static final ShellCommand RESTART_ETCD_DRY_RUN = own("restart-etcd --dry-run");
     public static final ShellCommand RENEW_CERTIFICATES = own("certificates renew");
+    public static final ShellCommand CLIENT_CERTIFICATE = own("certificates client NAME --write PREFIX");
+    public static final ShellCommand ENABLE_TLS = own("tls enable");
+    public static final ShellCommand ENABLE_TLS_ON_PROXY = own("tls enable --tls-client secretsmanager:SECRET");
+    public static final ShellCommand DISABLE_TLS = own("tls disable");
+    public static final ShellCommand REQUIRE_USERS = own("tls enable --to authentication");
+    public static final ShellCommand CLOSE_PLAIN_URL = own("tls enable --to closed");
+    public static final ShellCommand REMOVE_TLS = own("tls disable --to off");
     public static final ShellCommand SETUP_AGAIN = own("setup --again");
     public static final ShellCommand SETUP_WITH_TLS = own("setup --tls-authority secretsmanager:SECRET");
     public static final ShellCommand SETUP_WITHOUT_TLS = own("setup --no-tls");
@@ -129,7 +136,8 @@ public final class EtcdAwsCommand {
     public static ShellCommand withConfiguration(ShellCommand command, String file) {
         List<String> words = command.words();
         boolean readsIt = words.get(0).equals(PROGRAM)
-                && !List.of("setup", "certificates", "iam-policy", "--group").contains(words.get(1));
+                && !List.of("setup", "tls", "certificates", "iam-policy", "--group")
+                        .contains(words.get(1));
         return readsIt ? new PlainShellCommand(words).and("--config", file) : command;
     }
 

@@ -172,6 +172,7 @@ public record Finding(Kind kind, Optional<String> subject, Problem problem, Heal
         DRILL_OVERDUE(HealthCheckName.RESTORE_DRILL, Source.DIAGNOSIS, Rank.FAULT),
         NO_VERSIONING(HealthCheckName.BUCKET, Source.DIAGNOSIS, Rank.WARNING),
         OPEN_ACCESS(HealthCheckName.ACCESS, Source.DIAGNOSIS, Rank.WARNING),
+        TLS_STAGE(HealthCheckName.GROUP, Source.DIAGNOSIS, Rank.WARNING),
         VOLUME_NOT_KEPT(HealthCheckName.VOLUMES, Source.DIAGNOSIS, Rank.WARNING),
         VOLUME_LEFT(HealthCheckName.VOLUMES, Source.DIAGNOSIS, Rank.WARNING),
         V2_KEYS(HealthCheckName.V2_KEYS, Source.DIAGNOSIS, Rank.WARNING),

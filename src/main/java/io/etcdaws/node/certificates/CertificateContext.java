@@ -1,11 +1,16 @@
 package io.etcdaws.node.certificates;
 
+import io.etcdaws.model.tag.TlsStage;
 import io.etcdaws.node.Downloader;
 import io.etcdaws.node.Machine;
 import io.etcdaws.node.ProgramRunner;
 import io.etcdaws.node.rules.certificates.InstalledPkiFiles;
+import io.etcdaws.node.rules.setup.NodePaths;
+import io.etcdaws.node.rules.setup.TlsStageSettings;
+import io.etcdaws.platform.config.EnvironmentFile;
 import java.io.IOException;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Where certificates are managed. */
@@ -24,6 +29,12 @@ public record CertificateContext(Machine machine, Downloader downloader, EtcdLoc
     /** The host and port of this node's etcd. */
     String etcd() throws IOException {
         return locator.endpointOn(machine);
+    }
+
+    /** Empty if no command has changed the TLS of this node. */
+    Optional<TlsStage> tlsStage() throws IOException {
+        return TlsStageSettings.namedIn(
+                EnvironmentFile.soundVariables(machine.read(NodePaths.SETTINGS).orElse("")));
     }
 
     TlsSourceStore store() {

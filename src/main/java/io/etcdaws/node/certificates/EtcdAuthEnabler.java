@@ -1,6 +1,8 @@
 package io.etcdaws.node.certificates;
 
 import io.etcdaws.model.advice.ProblemText;
+import io.etcdaws.model.read.ReadResult;
+import io.etcdaws.model.tag.TlsStage;
 import io.etcdaws.platform.ProblemIOException;
 import io.etcdaws.platform.etcd.ClientRestriction;
 import io.etcdaws.platform.etcd.client.GatewayAnswer;
@@ -37,18 +39,37 @@ public record EtcdAuthEnabler(CertificateContext context) {
 
     private record Found(State state, String answer) {}
 
-    /** Empty if clients are restricted already. */
+    /** Empty if clients are restricted already, or if the command tls decides that. */
     public List<String> plan() throws IOException {
         LocalEtcdClient etcd = LocalEtcdClient.at(context);
         if (!etcd.node().separatesClients()) {
             throw new ProblemIOException(
                     ProblemText.unchanged("only a member with an authority of format 2 can restrict clients"));
         }
+        if (context.tlsStage().filter(it -> it != TlsStage.CLOSED).isPresent()) {
+            return List.of();
+        }
         return switch (inspect(etcd).state()) {
             case UNANSWERED, UNRESTRICTED -> List.of(STEP);
             case UNMARKED -> List.of(MARK_STEP);
             case RESTRICTED -> List.of();
         };
+    }
+
+    /** Returns whether etcd refuses anonymous calls. */
+    public ReadResult<Boolean> isOn() throws IOException {
+        GatewayAnswer anonymous = LocalEtcdClient.at(context).callAnonymously(GatewayRequest.LIST_ROLES);
+        return anonymous.lacksUser() || anonymous.succeeded()
+                ? new ReadResult.Known<>(anonymous.lacksUser())
+                : new ReadResult.Unreadable<>(anonymous.text());
+    }
+
+    /** The users and roles stay. */
+    public void turnOff() throws IOException {
+        GatewayAnswer answer = LocalEtcdClient.at(context).callAsRoot(GatewayRequest.DISABLE_AUTHENTICATION);
+        if (!answer.succeeded()) {
+            throw new IOException("cannot turn off etcd's authentication: " + answer.text());
+        }
     }
 
     /** Waits for etcd, which may have no quorum yet. Returns the steps that it took. */
@@ -95,8 +116,9 @@ public record EtcdAuthEnabler(CertificateContext context) {
     /** Returns the answer to the call that has failed. */
     private static Optional<String> turnOn(LocalEtcdClient etcd) {
         // Anybody could have created these users and roles while authentication was off. Once it is on, etcd refuses
-        // these calls.
+        // these calls. A user can have the role root although it does not exist, and only its deletion takes it away.
         for (GatewayRequest request : List.of(
+                GatewayRequest.addRole(ROOT),
                 GatewayRequest.deleteRole(ROOT),
                 GatewayRequest.deleteRole(CLIENT),
                 GatewayRequest.deleteUser(ROOT),

@@ -1,5 +1,6 @@
 package io.etcdaws.node.certificates;
 
+import io.etcdaws.model.tag.TlsStage;
 import io.etcdaws.node.Machine;
 import io.etcdaws.node.ProgramRunner;
 import io.etcdaws.node.rules.certificates.EtcdTrust;
@@ -15,6 +16,9 @@ import java.util.Optional;
 /** Restarts etcd when its signers or its key for tokens have changed, or when the node needs a new key. */
 public record TrustChangeRestarter(CertificateContext context) {
     public boolean isNeeded() throws IOException {
+        if (context.tlsStage().equals(Optional.of(TlsStage.OFF))) {
+            return false; // etcd uses none of the files.
+        }
         InstalledPkiFiles node = context.installed();
         boolean canBeAsked = node.separatesClients()
                 && context.machine().programs().succeeds("systemctl", "-q", "is-active", "etcd.service");

@@ -61,6 +61,13 @@ public record SettingsCheck(SetupHost host, SetupOptions options, TlsMode tls) {
         return variables;
     }
 
+    /** Those of etcd-aws, for a look at the group before this run has made the node's certificates. */
+    public Map<String, String> variablesWithoutCredentials() {
+        Map<String, String> variables = variablesIn(NodePaths.SETTINGS);
+        variables.keySet().removeIf(name -> name.matches(KeyCopies.FILE_VARIABLE + "|ETCD_AWS_ETCD_USERNAME"));
+        return variables;
+    }
+
     private void load(Mode mode, Map<String, String> given) throws IOException, UsageException, CredentialsException {
         Map<String, String> variables = new HashMap<>(given);
         boolean hasAllFiles = true;

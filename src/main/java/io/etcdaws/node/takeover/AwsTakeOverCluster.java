@@ -52,13 +52,18 @@ public final class AwsTakeOverCluster implements TakeOverCluster {
     /** See {@link TakeOverCluster.Opener}. */
     public static AwsTakeOverCluster connect(
             CommandSession session, SetupOptions options, Map<String, String> variables) throws IOException {
+        Settings settings = settings(session, options, variables);
+        Logging.applyForCommand(settings.process().log());
+        return new AwsTakeOverCluster(session, settings);
+    }
+
+    /** Returns the settings of a command that has these variables of the settings file, and the way to AWS of these options. */
+    public static Settings settings(CommandSession session, SetupOptions options, Map<String, String> variables) {
         Map<String, String> all =
                 new UnitEnvironment(LocalSetupHost.environment(session.environment(), options)).wayToAws();
         all.putAll(variables);
         all.remove("ETCD_AWS_JAVA_HOME");
-        Settings settings = Settings.load(CommandLineOverrides.observing(Optional.empty(), Optional.empty()), all);
-        Logging.applyForCommand(settings.process().log());
-        return new AwsTakeOverCluster(session, settings);
+        return Settings.load(CommandLineOverrides.observing(Optional.empty(), Optional.empty()), all);
     }
 
     private AwsTakeOverCluster(CommandSession session, Settings settings) throws IOException {
@@ -79,13 +84,19 @@ public final class AwsTakeOverCluster implements TakeOverCluster {
     @Override
     public TakeOverPreflight survey() {
         LocalNode self = aws.node();
-        ScalingGroup group = BlockingAwsCall.await(aws.settings(), () -> groups.scan(self));
+        ScalingGroup group = group();
         Map<HostAddress, CompletionStage<PeerState>> asked = new HashMap<>();
         asked.put(self.address(), ask(self.address()));
         group.mayHoldData().forEach(it -> it.address().ifPresent(address -> asked.computeIfAbsent(address, this::ask)));
         Map<HostAddress, PeerState> peers = new HashMap<>();
         asked.forEach((address, state) -> peers.put(address, Threads.await(state)));
         return new TakeOverPreflight(self.address(), group, peers);
+    }
+
+    @Override
+    public ScalingGroup group() {
+        LocalNode self = aws.node();
+        return BlockingAwsCall.await(aws.settings(), () -> groups.scan(self));
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.etcdaws.node.takeover;
 import io.etcdaws.backup.store.SnapshotStore;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.RecordChange;
+import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.etcd.HostAddress;
 import io.etcdaws.model.read.ReadResult;
 import io.etcdaws.node.rules.setup.SetupOptions;
@@ -22,6 +23,9 @@ public interface TakeOverCluster {
     }
 
     TakeOverPreflight survey();
+
+    /** Asks no member. */
+    ScalingGroup group();
 
     /** Asks both ports, and needs no AWS. */
     PeerState probe(HostAddress address);

@@ -4,6 +4,7 @@ import io.etcdaws.model.DecisionPolicy;
 import io.etcdaws.model.ObservationText;
 import io.etcdaws.model.etcd.InitialCluster;
 import io.etcdaws.model.tag.ComparedSettings;
+import io.etcdaws.model.tag.TlsStage;
 import io.etcdaws.platform.aws.AwsSettings;
 import io.etcdaws.platform.aws.AwsSettings.IpFamily;
 import io.etcdaws.platform.config.ReconcileSettings.Mode;
@@ -137,6 +138,7 @@ record SettingsLoader(SettingsReader reader, NetworkSettings network, Map<String
                                 && reader.optionalText("snapshot.location").isPresent()),
                 etcd.peerScheme(),
                 etcd.peerPort(),
+                etcd.tlsStage(),
                 overrides.periodicRules() ? Optional.of(periodic()) : Optional.empty());
     }
 
@@ -168,6 +170,7 @@ record SettingsLoader(SettingsReader reader, NetworkSettings network, Map<String
                 reader.choice("peers-file.format", PeersFileFormat.class),
                 reader.flag("peers-file.extended"),
                 etcd.clientScheme(),
+                etcd.tlsStage(),
                 etcd.clientPort(),
                 dataDirectory.configured() ? Optional.of(dataDirectory.path()) : Optional.empty());
         requireExpressible(settings, policy);
@@ -198,6 +201,9 @@ record SettingsLoader(SettingsReader reader, NetworkSettings network, Map<String
         EtcdSettings etcd = new EtcdSettings(
                 scheme("etcd.client-scheme"),
                 scheme("etcd.peer-scheme"),
+                reader.optionalText("etcd.tls-stage")
+                        .map(_ ->
+                                reader.choice("etcd.tls-stage", TlsStage.class).ofNodes()),
                 reader.port("etcd.client-port"),
                 reader.optionalText("etcd.client-http-port").map(_ -> reader.port("etcd.client-http-port")),
                 reader.port("etcd.peer-port"),

@@ -2,6 +2,7 @@ package io.etcdaws.platform.etcd;
 
 import io.etcdaws.model.etcd.EtcdEndpoint;
 import io.etcdaws.model.etcd.HostAddress;
+import io.etcdaws.model.tag.TlsStage;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -12,6 +13,7 @@ import java.util.stream.Stream;
 public record EtcdSettings(
         String clientScheme,
         String peerScheme,
+        Optional<TlsStage> tlsStage,
         int clientPort,
         Optional<Integer> clientHttpPort,
         int peerPort,
@@ -59,12 +61,18 @@ public record EtcdSettings(
 
     /** Where a member answers HTTP. Members advertise their client port, even if it serves only gRPC. */
     public String httpUrlOf(EtcdEndpoint member) {
+        // On the way to TLS, a member also advertises a plain URL, which must not get this node's token.
+        String url = tlsStage.isPresent() && clientScheme.equals("https")
+                ? member.clientUrl().replaceFirst("^http:", "https:")
+                : member.clientUrl();
         return clientHttpPort
-                .map(port -> member.clientUrl().replaceFirst(":" + clientPort + "$", ":" + port))
-                .orElse(member.clientUrl());
+                .map(port -> url.replaceFirst(":" + clientPort + "$", ":" + port))
+                .orElse(url);
     }
 
     public boolean usesTls() {
-        return clientScheme.equals("https") || peerScheme.equals("https");
+        return clientScheme.equals("https")
+                || peerScheme.equals("https")
+                || tlsStage.equals(Optional.of(TlsStage.TRUST));
     }
 }

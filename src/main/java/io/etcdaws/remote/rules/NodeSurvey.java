@@ -5,6 +5,7 @@ import io.etcdaws.model.etcd.ClusterId;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 
 /**
  * What one node sees.
@@ -13,9 +14,15 @@ import java.util.OptionalLong;
  * @param roles of the instances whose etcd is healthy
  * @param cluster the one whose data the node has
  * @param revision of that data
+ * @param urls of all members
  */
 public record NodeSurvey(
-        InstanceId by, String group, Map<InstanceId, Role> roles, Optional<ClusterId> cluster, OptionalLong revision) {
+        InstanceId by,
+        String group,
+        Map<InstanceId, Role> roles,
+        Optional<ClusterId> cluster,
+        OptionalLong revision,
+        Set<String> urls) {
     /** In the order in which the members are visited. */
     public enum Role {
         UNHEALTHY,

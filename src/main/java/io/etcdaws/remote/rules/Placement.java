@@ -25,7 +25,7 @@ public enum Placement {
     /** The node with the newest data. */
     NEWEST_DATA("snapshot restore", "snapshot export"),
     /** All nodes in turn. */
-    EACH("restart-etcd", "setup", "certificates renew");
+    EACH("restart-etcd", "setup", "certificates renew", "tls enable", "tls disable");
 
     private final String commands;
 

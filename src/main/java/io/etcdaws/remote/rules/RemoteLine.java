@@ -21,6 +21,11 @@ public record RemoteLine(String name, List<String> arguments, List<Word> options
         }
     }
 
+    /** Returns whether a member can only go on when the others have taken their step, so that one visit of each is not enough. */
+    public boolean needsPasses() {
+        return name.startsWith("tls ");
+    }
+
     public boolean has(String option) {
         return options.stream().anyMatch(it -> it.name().equals(option));
     }

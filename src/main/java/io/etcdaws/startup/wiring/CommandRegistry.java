@@ -39,6 +39,7 @@ import io.etcdaws.platform.cli.CompletionCommand;
 import io.etcdaws.platform.cli.ManualCommand;
 import io.etcdaws.remote.SystemsManagerRelay;
 import io.etcdaws.sandbox.SandboxCommand;
+import io.etcdaws.tls.TlsCommand;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -105,10 +106,12 @@ public final class CommandRegistry {
     }
 
     private static List<Command> forMaintenance() {
-        return Stream.<Command>concat(
+        return Stream.<Stream<Command>>of(
                         Stream.of(
                                 new PauseCommand(), new ResumeCommand(), new DefragCommand(), new RestartEtcdCommand()),
-                        CertificateCommands.all().stream().filter(it -> !isInternal(it)))
+                        CertificateCommands.all().stream().filter(it -> !isInternal(it)),
+                        TlsCommand.all().stream())
+                .flatMap(it -> it)
                 .toList();
     }
 }

@@ -2,22 +2,29 @@ package io.etcdaws.it.node;
 
 import static io.etcdaws.node.certificates.TestNode.AUTHORITY;
 import static io.etcdaws.node.certificates.TestNode.CLIENT;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.etcdaws.ScriptedServer;
 import io.etcdaws.it.Capability;
 import io.etcdaws.it.Tools;
+import io.etcdaws.model.tag.TlsStage;
 import io.etcdaws.node.ProgramRunner;
 import io.etcdaws.node.certificates.LocalEtcdClient;
 import io.etcdaws.node.certificates.TestNode;
 import io.etcdaws.node.certificates.commands.NodeCommands;
 import io.etcdaws.node.rules.certificates.PkiFile;
+import io.etcdaws.node.rules.setup.NodePaths;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -132,6 +139,71 @@ final class CertificatesIT {
         assertMay(CLIENT, "get etcd-aws/membership-lock");
         assertMayNot(CLIENT, "put etcd-aws/membership-lock mine");
         assertEquals("[]", commands.plan("offer"));
+    }
+
+    @Test
+    void oneCommandGivesAnApplicationItsKeysAndARepeatedOneOnlyACertificate() throws Exception {
+        String shop = "/root/shop.pem";
+        String line = "client shop --write shop/ --read prices\u00ff --days 90";
+        commands.run("refresh");
+        assertTrue(commands.plan(line).contains("create the user shop"));
+        commands.assertFails(line.replace("90", "4000"), "no certificate can be valid that long");
+        assertMayNot(PkiFile.CLIENT.path(), "role get shop");
+
+        node.write(shop, commands.run(line));
+
+        assertMay(shop, "put shop/a b");
+        assertMay(shop, "get shop/ --prefix");
+        assertMay(shop, "get prices\u00ff --prefix");
+        assertMayNot(shop, "put prices\u00ff 0");
+        assertMayNot(shop, "get shop0");
+        assertEquals(
+                node.clock.now.plus(Duration.ofDays(90)).getEpochSecond(),
+                ((X509Certificate) CertificateFactory.getInstance("X.509")
+                                .generateCertificate(
+                                        new ByteArrayInputStream(node.read(shop).getBytes(UTF_8))))
+                        .getNotAfter()
+                        .toInstant()
+                        .getEpochSecond());
+        String before = etcdctl(PkiFile.CLIENT.path(), "auth status").output();
+        assertNotEquals(node.read(shop), commands.run(line));
+        assertEquals(before, etcdctl(PkiFile.CLIENT.path(), "auth status").output());
+    }
+
+    @Test
+    void beforeTheLastStageOfTlsTheProxiesGetTheirCertificateAndClientsStayFree() throws IOException {
+        node.write(NodePaths.SETTINGS, TlsStage.VARIABLE + "=peers\n");
+        commands.run("restrict");
+        commands.run("refresh");
+        assertMay(CLIENT, "user list");
+
+        node.write(NodePaths.SETTINGS, TlsStage.VARIABLE + "=closed\n");
+        commands.run("restrict");
+        assertMayNot(CLIENT, "user list");
+    }
+
+    @Test
+    void aUserWhoHadTheRoleRootBeforeItExistedLosesIt() throws IOException {
+        String early = "/root/early.pem";
+        node.write(early, commands.run("client early"));
+        assertMay(early, "user add early:secret");
+        assertMay(early, "user grant-role early root");
+
+        commands.run("restrict");
+
+        assertMayNot(early, "user list");
+    }
+
+    @Test
+    void withoutTlsTheTimerRestartsNoEtcd() throws IOException {
+        commands.run("refresh");
+        Process running = etcd;
+        commands.etcd = "127.0.0.1:" + peerPort; // a plain port
+        node.write(NodePaths.SETTINGS, TlsStage.VARIABLE + "=off\n");
+
+        commands.run("refresh");
+
+        assertTrue(running.isAlive());
     }
 
     @Test

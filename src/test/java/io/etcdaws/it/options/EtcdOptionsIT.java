@@ -207,6 +207,7 @@ class EtcdOptionsIT {
                 format,
                 given.hasExtendedPeersFile(),
                 "http",
+                Optional.empty(),
                 2379,
                 Optional.of(bench.data()));
     }

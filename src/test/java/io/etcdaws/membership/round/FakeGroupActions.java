@@ -43,7 +43,7 @@ final class FakeGroupActions implements GroupActions {
                                         ? "record "
                                         : ObservationText.name(change.part()) + " ")
                                 + change.value());
-            case CLOSED, BACKUP, PAUSE, PAUSE_SEEN ->
+            case CLOSED, TLS, BACKUP, PAUSE, PAUSE_SEEN ->
                 calls.ask("set " + change.keyBeside("etcd-aws:cluster-id") + "=" + change.value());
         };
     }

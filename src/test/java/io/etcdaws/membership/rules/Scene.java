@@ -399,6 +399,11 @@ public final class Scene {
         return this;
     }
 
+    public Scene tlsStage(String stage) {
+        marks.put("etcd-aws:founders:tls", stage);
+        return this;
+    }
+
     public Scene groupName(String name) {
         groupName = name;
         return this;

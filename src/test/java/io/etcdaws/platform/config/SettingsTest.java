@@ -55,6 +55,7 @@ final class SettingsTest {
                                           |                       | local.peersFile.clientScheme             | http -> https
             etcd.peer-scheme              | https                 | etcd.peerScheme                          | http -> https
                                           |                       | policy.peerScheme                        | http -> https
+            etcd.tls-stage                | peers                 | etcd.tlsStage                            | none -> peers
             etcd.client-port              | 4001                  | etcd.clientPort                          | 2379 -> 4001
                                           |                       | local.peersFile.clientPort               | 2379 -> 4001
             etcd.client-http-port         | 4002                  | etcd.clientHttpPort                      | none -> 4002

@@ -127,7 +127,7 @@ record AwsPort(Simulation world, Program program) implements GroupSource, GroupA
         return switch (change.part()) {
             case CLUSTER -> writeTag(node, change.value());
             case FOUNDERS, MARK -> writeAtOnce(change);
-            case AGREEMENT, CLOSED, BACKUP, PAUSE, PAUSE_SEEN ->
+            case AGREEMENT, CLOSED, TLS, BACKUP, PAUSE, PAUSE_SEEN ->
                 act(() -> {
                     world.aws.write(program.machine, change);
                     return change.value();

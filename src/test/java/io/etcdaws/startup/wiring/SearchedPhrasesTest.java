@@ -24,7 +24,7 @@ class SearchedPhrasesTest {
     private static final String READERS = """
             AwsCallException AwsGroupActions CommandLineParser DataDamageRules DirectoryStore
             DurableFiles EffectiveEtcdOptions EtcdConnection EtcdErrorClassifier EtcdException EtcdExitErrorParser
-            ProxyForwarder S3ErrorResponse UnreachableServerException AnswerLimits""";
+            PlainClients ProxyForwarder S3ErrorResponse UnreachableServerException AnswerLimits""";
 
     /** Its {@code replace} writes a file. */
     private static final String WRITER = "DataDifferenceNote";

@@ -5,6 +5,7 @@ import io.etcdaws.backup.rules.DataStateVersion;
 import io.etcdaws.model.Observation;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.advice.Fix;
+import io.etcdaws.model.tag.TlsStage;
 import java.util.List;
 import java.util.Optional;
 
@@ -185,9 +186,11 @@ public record NewestStateRules(RestoreCandidate data) {
 
     /**
      * Returns whether a restore turns authentication on in data that has it off. Only the group's own newest state can say that the operator has
-     * turned it off, and the generated CA allows not even that.
+     * turned it off, and the generated CA allows not even that. On the way to TLS, the clients get their users only in the stage for that.
      */
-    public static boolean turnsAuthenticationOn(NodeLogin login, boolean hasGroupsNewestUsers) {
-        return login.restrictsClients() || !hasGroupsNewestUsers;
+    public static boolean turnsAuthenticationOn(
+            NodeLogin login, boolean hasGroupsNewestUsers, Optional<TlsStage> stage) {
+        return stage.filter(it -> it.isBefore(TlsStage.AUTHENTICATION)).isEmpty()
+                && (login.restrictsClients() || !hasGroupsNewestUsers);
     }
 }

@@ -40,7 +40,7 @@ public final class CertificateCommands {
                 new CheckCommand(contexts));
     }
 
-    private static CertificateContext thisMachine(CommandSession session) {
+    public static CertificateContext thisMachine(CommandSession session) {
         Machine machine = Machine.local(session.environment());
         return new CertificateContext(machine, downloads(machine, session), LocalEtcdClient::endpointOn);
     }

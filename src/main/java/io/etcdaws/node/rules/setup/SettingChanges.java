@@ -5,12 +5,14 @@ import static java.util.stream.Collectors.joining;
 import io.etcdaws.membership.rules.settings.EtcdSettingsRules;
 import io.etcdaws.membership.rules.settings.HarmfulSetting;
 import io.etcdaws.model.PasswordRedactor;
+import io.etcdaws.model.advice.EtcdAwsCommand;
 import io.etcdaws.model.advice.ManualPage;
 import io.etcdaws.model.advice.ProblemText;
 import io.etcdaws.model.advice.ShellCommand;
 import io.etcdaws.model.etcd.DatabaseQuota;
 import io.etcdaws.model.etcd.EtcdOptions;
 import io.etcdaws.model.etcd.NextEtcdStart;
+import io.etcdaws.model.tag.TlsStage;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -183,12 +185,21 @@ public record SettingChanges(Map<String, String> before, Map<String, String> aft
         }
         boolean addsTls = fatal.stream().anyMatch(name -> name.endsWith("_SCHEME") && "https".equals(after.get(name)));
         return addsTls
-                ? "TLS cannot be added to a cluster: restore its backup into a new one that has TLS. See "
+                ? "To add TLS to a running cluster, use " + EtcdAwsCommand.ENABLE_TLS.line() + ". See "
                 : "Keep the present values, and see ";
     }
 
     private Optional<String> harmOf(String name, StoredMemberFacts data) {
         String value = after.getOrDefault(name, "");
+        if (!Objects.equals(before.get(TlsStage.VARIABLE), after.get(TlsStage.VARIABLE))) {
+            if (name.equals(TlsStage.VARIABLE)
+                    && !TlsStageSettings.installedIn(before).worksWith(TlsStageSettings.installedIn(after))) {
+                return Optional.of(CUT_OFF);
+            }
+            if (after.containsKey(TlsStage.VARIABLE) && TlsStageSettings.followsStage(name)) {
+                return Optional.empty();
+            }
+        }
         if (value.isEmpty() && name.matches("ETCD_(PEER_)?(CERT|KEY|TRUSTED_CA)_FILE")) {
             List<Set<String>> schemes =
                     data.valuesOf(name.contains("_PEER_") ? "ETCD_PEER_SCHEME" : "ETCD_CLIENT_SCHEME");

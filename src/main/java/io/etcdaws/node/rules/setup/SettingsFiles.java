@@ -2,6 +2,7 @@ package io.etcdaws.node.rules.setup;
 
 import static io.etcdaws.node.rules.setup.NodePaths.PKI;
 
+import io.etcdaws.model.tag.TlsStage;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,8 +24,10 @@ public final class SettingsFiles {
     /** The content of each file, by its path. */
     public static Map<String, String> of(SetupOptions options, TlsMode tls, ProxyForwarder forwarder) {
         Map<String, String> files = new LinkedHashMap<>();
-        files.put(NodePaths.SETTINGS, ofEtcdAws(options, tls, forwarder));
-        files.put(NodePaths.ETCD_SETTINGS, ofEtcd(options, tls));
+        TlsStage stage = options.tlsStage().orElse(TlsStage.CLOSED);
+        TlsMode used = stage == TlsStage.OFF ? TlsMode.OFF : tls;
+        files.put(NodePaths.SETTINGS, ofEtcdAws(options, used, stage, forwarder));
+        files.put(NodePaths.ETCD_SETTINGS, ofEtcd(options, used));
         EnvironmentFileBuilder metrics = new EnvironmentFileBuilder()
                 .set("ETCD_AWS_GROUP_NAME", options.group().orElse(""));
         if (options.wantsMetrics()) {
@@ -69,7 +72,7 @@ public final class SettingsFiles {
         return '"' + word.replace("\\", "\\\\").replace("\"", "\\\"").replace("%", "%%") + '"';
     }
 
-    private static String ofEtcdAws(SetupOptions options, TlsMode tls, ProxyForwarder forwarder) {
+    private static String ofEtcdAws(SetupOptions options, TlsMode tls, TlsStage stage, ProxyForwarder forwarder) {
         EnvironmentFileBuilder lines = new EnvironmentFileBuilder()
                 .comment("Written by etcd-aws setup, which replaces it. See application.conf for all keys.")
                 .set("ETCD_AWS_PEERS_FILE_PATH", NodePaths.PEERS_FILE)
@@ -84,10 +87,11 @@ public final class SettingsFiles {
         }
         options.clusterToken().ifPresent(token -> lines.set("ETCD_AWS_ETCD_CLUSTER_TOKEN", token));
         if (tls.isOn()) {
-            lines.set("ETCD_AWS_ETCD_CLIENT_SCHEME", "https")
-                    .set("ETCD_AWS_ETCD_PEER_SCHEME", "https")
+            lines.set("ETCD_AWS_ETCD_CLIENT_SCHEME", stage.scheme())
+                    .set("ETCD_AWS_ETCD_PEER_SCHEME", stage.scheme())
                     .set("ETCD_AWS_ETCD_TLS_CA_FILE", PKI + "/ca.pem");
-            if (tls != TlsMode.SINGLE_AUTHORITY) {
+            // The token never expires, so it must not cross the network as plain text.
+            if (tls != TlsMode.SINGLE_AUTHORITY && stage != TlsStage.TRUST) {
                 lines.set("ETCD_AWS_ETCD_TOKEN_FILE", PKI + "/token");
             }
             lines.set("ETCD_AWS_ETCD_TLS_CERT_FILE", PKI + (tls.hasAuthority() ? "/node.pem" : "/json.pem"))
@@ -99,6 +103,8 @@ public final class SettingsFiles {
     private static String ofEtcd(SetupOptions options, TlsMode tls) {
         EnvironmentFileBuilder lines =
                 new EnvironmentFileBuilder().comment("Written by etcd-aws setup, which replaces it.");
+        // The URLs of a stage may be in the peers file alone, but only a change of this file restarts etcd.
+        options.tlsStage().ifPresent(stage -> lines.comment("TLS stage: " + stage));
         if (tls.hasAuthority()) {
             lines.set("ETCD_TRUSTED_CA_FILE", PKI + (tls == TlsMode.SINGLE_AUTHORITY ? "/ca.pem" : "/client-ca.pem"))
                     .set("ETCD_CERT_FILE", PKI + "/node.pem")

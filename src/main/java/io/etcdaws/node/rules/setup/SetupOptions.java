@@ -1,6 +1,7 @@
 package io.etcdaws.node.rules.setup;
 
 import io.etcdaws.model.aws.LocationUrlSchemes;
+import io.etcdaws.model.tag.TlsStage;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -265,17 +266,26 @@ public final class SetupOptions {
         return value("--restart-etcd");
     }
 
+    /** The stage that decides the schemes in all settings. What is stored keeps the schemes that were given. */
+    public Optional<TlsStage> tlsStage() {
+        return TlsStageSettings.namedIn(settings);
+    }
+
     public Map<String, String> settings() {
-        return Collections.unmodifiableMap(settings);
+        return inStage(settings);
+    }
+
+    private Map<String, String> inStage(Map<String, String> given) {
+        return tlsStage().map(stage -> TlsStageSettings.in(stage, given)).orElse(Collections.unmodifiableMap(given));
     }
 
     public Map<String, String> etcdSettings() {
-        return Collections.unmodifiableMap(etcdSettings);
+        return inStage(etcdSettings);
     }
 
     /** A value of {@code --set}, as the units will see it. */
     public Optional<String> setting(String key) {
-        return Optional.ofNullable(settings.get(key))
+        return Optional.ofNullable(settings().get(key))
                 .map(EnvironmentFileBuilder::withoutOwnQuotes)
                 .filter(value -> !value.isEmpty());
     }
@@ -294,7 +304,7 @@ public final class SetupOptions {
 
     /** A value of {@code --etcd-set}, as etcd will see it. */
     public Optional<String> etcdSetting(String key) {
-        return Optional.ofNullable(etcdSettings.get(key))
+        return Optional.ofNullable(etcdSettings().get(key))
                 .map(EnvironmentFileBuilder::withoutOwnQuotes)
                 .filter(value -> !value.isEmpty());
     }

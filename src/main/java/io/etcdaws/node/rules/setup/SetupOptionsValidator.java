@@ -38,7 +38,7 @@ public final class SetupOptionsValidator {
             return Optional.of(ONLY_FOR_MEMBERS);
         }
         if (tls != TlsMode.SINGLE_AUTHORITY || options.tlsClient().isEmpty()) {
-            return Optional.empty();
+            return TlsStageSettings.obstacle(tls, options);
         }
         return options.tlsAuthority()
                 .map(

@@ -3,6 +3,7 @@ package io.etcdaws.node.rules.setup;
 import io.etcdaws.model.PeerState;
 import io.etcdaws.model.ScalingGroup;
 import io.etcdaws.model.etcd.HostAddress;
+import io.etcdaws.model.tag.TlsStage;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -16,6 +17,11 @@ public record TlsChoiceRules(ScalingGroup group, Map<HostAddress, PeerState> pee
     /** Whether the group has had a cluster, or etcd answers on one of its instances, with or without quorum. */
     public boolean showsCluster() {
         return group.clusterTag().isPresent() || peers.values().stream().anyMatch(TlsChoiceRules::answers);
+    }
+
+    /** The stage of a cluster that is gone must not leave a new one open. */
+    public static Optional<TlsStage> stageToFollow(ScalingGroup group) {
+        return group.clusterTag().flatMap(_ -> group.record().tls().ifKnown());
     }
 
     private static boolean answers(PeerState state) {

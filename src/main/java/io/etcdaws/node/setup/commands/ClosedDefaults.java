@@ -7,9 +7,7 @@ import io.etcdaws.model.read.ReadResult;
 import io.etcdaws.node.StoredSetupOptions;
 import io.etcdaws.node.rules.setup.ClosedDefaultsRules;
 import io.etcdaws.node.rules.setup.FailedFirstBootRules;
-import io.etcdaws.node.rules.setup.KeyCopies;
 import io.etcdaws.node.rules.setup.MetadataGuard;
-import io.etcdaws.node.rules.setup.NodePaths;
 import io.etcdaws.node.rules.setup.SetupOptions;
 import io.etcdaws.node.rules.setup.TlsChoiceRules;
 import io.etcdaws.node.rules.setup.TlsMode;
@@ -30,7 +28,6 @@ import io.etcdaws.platform.os.Stopwatch;
 import io.etcdaws.platform.os.Threads;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -164,13 +161,10 @@ final class ClosedDefaults {
         return Retry.within(waits ? PATIENCE : Duration.ZERO, PAUSE).call(attempt, isTemporary);
     }
 
-    /** This run has not made the node's certificates yet, so the members are asked without them. */
     private TakeOverCluster cluster() throws IOException {
         if (cluster == null) {
-            Map<String, String> variables =
-                    new SettingsCheck(host, options, TlsMode.OFF).variablesIn(NodePaths.SETTINGS);
-            variables.keySet().removeIf(name -> name.matches(KeyCopies.FILE_VARIABLE + "|ETCD_AWS_ETCD_USERNAME"));
-            cluster = clusters.connect(session, options, variables);
+            cluster = clusters.connect(
+                    session, options, new SettingsCheck(host, options, TlsMode.OFF).variablesWithoutCredentials());
         }
         return cluster;
     }

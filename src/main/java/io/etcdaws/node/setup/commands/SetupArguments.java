@@ -53,8 +53,8 @@ public final class SetupArguments {
                             + " Any SOURCE and ssm:PARAMETER work, but are never written."),
             flag(
                     "--no-tls",
-                    "Form a cluster without TLS. Everybody who reaches its port can read and write all keys, and TLS cannot be"
-                            + " added later. A new cluster or an image requires this, --tls-authority, or a client scheme in --set."),
+                    "Form a cluster without TLS. Everybody who reaches its port can read and write all keys."
+                            + " A new cluster or an image requires this, --tls-authority, or a client scheme in --set."),
             text(
                     "--tls-client",
                     "SOURCE",

@@ -79,6 +79,7 @@ public record SetupCommand(SetupHost.Opener hosts, TakeOverCluster.Opener cluste
     }
 
     private Plan planOf(SetupRun run, CommandSession session) throws CommandFailedException, UsageException {
+        run.attempt(() -> new TlsStageDefault(run.host(), run.options(), clusters).apply(session));
         Plan plan = new Plan(run, run.plan());
         // With --again, the last run has chosen.
         boolean chooses = !SetupArguments.in(session.invocation()).contains(List.of(SetupOptionsReader.AGAIN));

@@ -24,7 +24,7 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Refuses options that could form a cluster without TLS by accident, because TLS cannot be added later. A node for an existing cluster
+ * Refuses options that could form a cluster without TLS by accident, because adding TLS later needs changes to all clients. A node for an existing cluster
  * needs no choice, so a launch template keeps working for replacements.
  */
 record TlsChoiceCheck(SetupHost host, SetupOptions options, TakeOverCluster.Opener clusters) {
@@ -79,8 +79,6 @@ record TlsChoiceCheck(SetupHost host, SetupOptions options, TakeOverCluster.Open
     }
 
     private static CommandFailedException refusal(String why) {
-        return SetupHost.failure(
-                ProblemText.unchanged(why + ". Choose whether the cluster uses TLS, which cannot be added later"),
-                CHOICES);
+        return SetupHost.failure(ProblemText.unchanged(why + ". Choose whether the cluster uses TLS"), CHOICES);
     }
 }

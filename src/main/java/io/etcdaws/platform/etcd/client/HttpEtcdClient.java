@@ -9,6 +9,7 @@ import io.etcdaws.model.etcd.EtcdEndpoint;
 import io.etcdaws.model.etcd.EtcdVersion;
 import io.etcdaws.model.etcd.Member;
 import io.etcdaws.model.etcd.MemberId;
+import io.etcdaws.model.tag.TlsStage;
 import io.etcdaws.platform.etcd.EtcdCallFutures;
 import io.etcdaws.platform.etcd.EtcdClient.Lock;
 import io.etcdaws.platform.etcd.EtcdClient.LockAttempt;
@@ -168,7 +169,8 @@ public final class HttpEtcdClient implements MaintenanceClient {
 
     /** The cluster that a member reports at its peer port. A probe asks there only if the client port fails. */
     public CompletionStage<ClusterId> clusterAtPeerPort(EtcdEndpoint of, Duration deadline) {
-        return ask(deadline, it -> peerPort(it, of).readClusterInfo()).thenApply(PeerPortClient.ClusterInfo::cluster);
+        return ask(deadline, it -> new PeerPortClient(it, of.peerUrl(), false, restored).readClusterInfo())
+                .thenApply(PeerPortClient.ClusterInfo::cluster);
     }
 
     @Override
@@ -473,7 +475,11 @@ public final class HttpEtcdClient implements MaintenanceClient {
     }
 
     private PeerPortClient peerPort(TimedRequestSequence requests, EtcdEndpoint at) {
-        return new PeerPortClient(requests, at.peerUrl(), restored);
+        return new PeerPortClient(
+                requests,
+                at.peerUrl(),
+                settings.tlsStage().filter(TlsStage::mixesPeerSchemes).isPresent(),
+                restored);
     }
 
     private ClientPortClient clientPort(TimedRequestSequence requests, EtcdEndpoint at) {

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
@@ -22,11 +23,14 @@ import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 /**
  * A member's peer port, which answers even if the client port does not.
  *
+ * @param triesBothSchemes whether the member may listen with the other scheme
  * @param restored the clusters that are known to be restored; updated here, thread-safe
  */
-record PeerPortClient(TimedRequestSequence requests, String baseUrl, Set<ClusterId> restored) {
+record PeerPortClient(
+        TimedRequestSequence requests, String baseUrl, boolean triesBothSchemes, Set<ClusterId> restored) {
     private static final String NOT_DECIDED = "not_decided";
     private static final int NOT_FOUND = 404;
+    private static final Set<Kind> OF_OTHER_SCHEME = Set.of(Kind.TLS, Kind.BROKEN, Kind.GARBLED);
 
     /** The revision of an empty database. */
     private static final long FIRST_REVISION = 1;
@@ -118,7 +122,15 @@ record PeerPortClient(TimedRequestSequence requests, String baseUrl, Set<Cluster
     }
 
     private CompletionStage<HttpReply> send(HttpRequest request) {
-        return requests.send(Port.PEER, baseUrl, request);
+        String other = baseUrl.startsWith("https:")
+                ? baseUrl.replaceFirst("https", "http")
+                : baseUrl.replaceFirst("http", "https");
+        return requests.send(Port.PEER, baseUrl, request)
+                .exceptionallyCompose(failure -> triesBothSchemes
+                                && OF_OTHER_SCHEME.contains(
+                                        EtcdException.of(failure).kind())
+                        ? requests.send(Port.PEER, other, request)
+                        : CompletableFuture.failedFuture(failure));
     }
 
     private static long revisionIn(EtcdJson answer) {

@@ -3,6 +3,7 @@ package io.etcdaws.platform.etcd.options;
 import io.etcdaws.model.etcd.InitialCluster;
 import io.etcdaws.model.etcd.InitialCluster.Entry;
 import io.etcdaws.model.etcd.PeerUrl;
+import io.etcdaws.model.tag.TlsStage;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
@@ -78,9 +79,7 @@ public final class PeersFileContent {
         // etcd compares this text with the initial cluster.
         add("initial-advertise-peer-urls", ownUrls(url -> Stream.of(url.text())));
         add("listen-client-urls", ownUrls(this::bindableClientUrls));
-        add(
-                "advertise-client-urls",
-                ownUrls(url -> Stream.of(clientUrl(url.host().inUrl()))));
+        add("advertise-client-urls", ownUrls(url -> clientUrls(url.host().inUrl())));
     }
 
     private String ownUrls(Function<PeerUrl, Stream<String>> urls) {
@@ -91,20 +90,25 @@ public final class PeersFileContent {
         return cluster.ownPeerUrls().stream();
     }
 
+    /** A stage also counts if the members cannot be asked for this member's new URL. */
     private Stream<String> bindablePeerUrl(PeerUrl url) {
-        return Stream.of(URI.create(url.text()).getScheme() + "://" + bindable(url) + ":" + url.port());
+        String scheme = settings.tlsStage()
+                .map(TlsStage::scheme)
+                .orElse(URI.create(url.text()).getScheme());
+        return Stream.of(scheme + "://" + bindable(url) + ":" + url.port());
     }
 
     /** The node's address and loopback, which {@code etcdctl} uses. */
     private Stream<String> bindableClientUrls(PeerUrl url) {
         String host = bindable(url);
         return host.equals(EVERYWHERE) || isLoopback(url)
-                ? Stream.of(clientUrl(host))
-                : Stream.of(clientUrl(host), clientUrl("127.0.0.1"));
+                ? clientUrls(host)
+                : Stream.concat(clientUrls(host), clientUrls("127.0.0.1"));
     }
 
-    private String clientUrl(String host) {
-        return settings.clientScheme() + "://" + host + ":" + settings.clientPort();
+    private Stream<String> clientUrls(String host) {
+        return settings.tlsStage().map(TlsStage::clientSchemes).orElse(List.of(settings.clientScheme())).stream()
+                .map(scheme -> scheme + "://" + host + ":" + settings.clientPort());
     }
 
     /** etcd only binds to addresses, so a DNS name means all addresses. */

@@ -1,11 +1,13 @@
 package io.etcdaws.platform.etcd.options;
 
+import io.etcdaws.model.tag.TlsStage;
 import java.nio.file.Path;
 import java.util.Optional;
 
 /**
  * The settings of the peers file. {@code application.conf} explains them.
  *
+ * @param tlsStage decides the schemes at which etcd listens
  * @param dataDirectory etcd's data directory, if the operator set it
  */
 public record PeersFileSettings(
@@ -13,5 +15,6 @@ public record PeersFileSettings(
         PeersFileFormat format,
         boolean extended,
         String clientScheme,
+        Optional<TlsStage> tlsStage,
         int clientPort,
         Optional<Path> dataDirectory) {}

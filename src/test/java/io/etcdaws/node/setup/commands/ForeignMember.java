@@ -242,4 +242,9 @@ final class ForeignMember implements TakeOverCluster {
     public void unlock() {
         host.calls.add("unlock");
     }
+
+    @Override
+    public ScalingGroup group() {
+        return survey().group();
+    }
 }

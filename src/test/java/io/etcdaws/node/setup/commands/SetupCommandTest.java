@@ -304,12 +304,12 @@ class SetupCommandTest extends FreshMachineTest {
     }
 
     @Test
-    void aMemberWithoutTlsIsToldThatTlsNeedsANewCluster() throws IOException {
+    void aMemberWithoutTlsIsToldWhichCommandAddsIt() throws IOException {
         setup.succeeds("--no-tls");
         host.write("/var/lib/etcd/member/snap/db", "data");
 
-        setup.refuses("--again --tls-authority /ca", 1, "TLS cannot be added to a cluster");
-        setup.refuses("--tls-authority /ca", 1, "TLS cannot be added to a cluster");
+        setup.refuses("--again --tls-authority /ca", 1, "To add TLS to a running cluster, use etcd-aws tls enable");
+        setup.refuses("--tls-authority /ca", 1, "To add TLS to a running cluster, use etcd-aws tls enable");
         setup.succeeds("--again");
     }
 

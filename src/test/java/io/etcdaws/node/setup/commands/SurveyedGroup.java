@@ -44,14 +44,7 @@ final class SurveyedGroup implements TakeOverCluster {
         }
         return new TakeOverPreflight(
                 Samples.address(1),
-                new ScalingGroup(
-                        "etcd",
-                        2,
-                        List.of(Samples.instance(1), Samples.instance(2)),
-                        GroupRecord.in(tags).with(tag),
-                        Map.of(),
-                        Set.of(),
-                        false),
+                group(),
                 Map.of(Samples.address(1), new PeerState.NotServing(), Samples.address(2), other));
     }
 
@@ -81,5 +74,17 @@ final class SurveyedGroup implements TakeOverCluster {
     @Override
     public void unlock() {
         throw new AssertionError("only a takeover locks");
+    }
+
+    @Override
+    public ScalingGroup group() {
+        return new ScalingGroup(
+                "etcd",
+                2,
+                List.of(Samples.instance(1), Samples.instance(2)),
+                GroupRecord.in(tags).with(tag),
+                Map.of(),
+                Set.of(),
+                false);
     }
 }
