@@ -1,9 +1,9 @@
 package io.etcdaws.platform.http;
-import io.etcdaws.platform.os.Threads;
-import java.nio.ByteBuffer;
 
+import io.etcdaws.platform.os.Threads;
 import java.io.File;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
@@ -34,7 +34,9 @@ public final class ClientTls {
     public static void loadInBackground() {
         Threads.start("load-tls", () -> {
             SSLEngine engine = new ClientTls(List.of()).engine("localhost", 443);
-            return engine.wrap(ByteBuffer.allocate(0), ByteBuffer.allocate(engine.getSession().getPacketBufferSize()));
+            return engine.wrap(
+                    ByteBuffer.allocate(0),
+                    ByteBuffer.allocate(engine.getSession().getPacketBufferSize()));
         });
     }
 

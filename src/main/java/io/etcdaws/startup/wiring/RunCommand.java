@@ -1,5 +1,4 @@
 package io.etcdaws.startup.wiring;
-import io.etcdaws.platform.http.ClientTls;
 
 import io.etcdaws.membership.peersfile.ActivityLock;
 import io.etcdaws.membership.report.PlanReport;
@@ -23,6 +22,7 @@ import io.etcdaws.platform.cli.UsageException;
 import io.etcdaws.platform.config.CommandLineOverrides;
 import io.etcdaws.platform.config.ReconcileSettings.Mode;
 import io.etcdaws.platform.config.Settings;
+import io.etcdaws.platform.http.ClientTls;
 import io.etcdaws.platform.logging.Logging;
 import io.etcdaws.platform.os.Threads;
 import java.time.Duration;
@@ -94,7 +94,7 @@ final class RunCommand implements Command {
 
     static CommandReport runOnce(Mode mode, CommandSession session) throws Exception {
         ClientTls.loadInBackground();
-Settings settings = load(overrides(mode, session.invocation()), session);
+        Settings settings = load(overrides(mode, session.invocation()), session);
         Duration limit = settings.reconcile().timeout().plus(GRACE);
         Thread watchdog = ProcessExit.after(limit, () -> ProcessExit.halt(limit));
         try {
