@@ -126,8 +126,8 @@ class UpdatesTest(DirectoryTest):
         of_client = {"aws_instance.client": ["delete", "create"], "connect": ["update"]}  # its released user data shows a secret
         of_backup = [f"{BACKUP}.{name}" for name in ("aws_s3_bucket_public_access_block.backup", "aws_s3_bucket_server_side_encryption_configuration.backup", "aws_cloudwatch_log_group.copy")]
         forgotten = dict.fromkeys((RELEASED_BUCKET, f"{BACKUP}.aws_cloudwatch_log_stream.copy"), ["forget"])
-        # Their descriptions name a page of the manual.
-        alarms = [f'module.etcd.aws_cloudwatch_metric_alarm.members["{name}"]' for name in ("CertificateDays", "DataDiffers", "DataVolumeUsed", "DatabaseUsed")]
+        # Their descriptions have changed, and the alarm on Ready counts the reports.
+        alarms = [f'module.etcd.aws_cloudwatch_metric_alarm.members["{name}"]' for name in ("CertificateDays", "DataDiffers", "DataVolumeUsed", "DatabaseUsed", "HasLeader", "Ready")]
         self.assertEqual(dict.fromkeys((GROUP, TEMPLATE, "module.etcd.aws_iam_role_policy.node", *alarms, *of_backup), ["update"]) | forgotten | of_client, changed)
         self.apply("plan")
         self.assertIn(self.example.output("backup_kms_key_arn"), self.example.shell(f"aws s3api get-bucket-encryption --bucket {self.released_bucket}"))
